@@ -78,7 +78,7 @@ test("a dead member is seen within 3 s, and its alert can be acknowledged and si
   const quorumAtRisk = await page.getByRole("link", { name: "QuorumAtRisk" }).getAttribute("href");
   await page.getByRole("button", { name: "Silence", exact: true }).first().click();
   await page.getByLabel("Reason").fill("maintenance");
-  await page.getByText(/^\d+ notifications?$/).waitFor();
+  await page.getByRole("row", { name: /^Firing alerts that match (\d+) of \1 alerts?$/ }).waitFor();
   await saveScreenshot(page, "silence");
   expect(await accessibilityFaults(page)).toEqual([]);
   await page
@@ -86,9 +86,12 @@ test("a dead member is seen within 3 s, and its alert can be acknowledged and si
     .last()
     .click();
   await page.getByRole("button", { name: "Silences" }).click();
-  await page.getByRole("cell", { name: "maintenance" }).waitFor();
-  await page.getByRole("button", { name: "End silence" }).click();
-  await page.getByRole("cell", { name: "expired" }).waitFor();
+  // The incident has alerts about the member and about the cluster.
+  await expect.poll(() => page.getByRole("cell", { name: "maintenance" }).count()).toBe(2);
+  for (const ended of [1, 2]) {
+    await page.getByRole("button", { name: "End silence" }).first().click();
+    await expect.poll(() => page.getByRole("cell", { name: "expired" }).count()).toBe(ended);
+  }
   expect(errors()).toEqual([]);
 
   await page.goto(new URL(quorumAtRisk ?? "", page.url()).href);

@@ -1230,7 +1230,6 @@ export function serveFake(clusters, port = 0) {
     }),
     "/api/v1/repairs": () => repairs(clusters),
     "/api/v1/maintenance": () => ({ maintenance: work.all }),
-    "/api/v1/alerts/acks": () => ({ acknowledgements: [...acknowledgements.values()] }),
     "/api/v1/alerts/channels": () => ({ channels: [], state_db: null }),
     "/api/v1/silences": () => ({ silences: [], next_cursor: null }),
     "/api/v1/audit": () => ({

@@ -38,6 +38,10 @@ function open(name, headline, alerts, isAcknowledged) {
     title: alerts[0].summary,
     severity: headline.tone === "critical" ? "critical" : "warning",
     headline,
+    problem_began_at: iso(started),
+    problem_ended_at: null,
+    has_active_problem: true,
+    is_end_unobserved: false,
     began_at: iso(started),
     started_at: iso(started),
     ended_at: null,
@@ -78,6 +82,7 @@ function open(name, headline, alerts, isAcknowledged) {
           }
         : null,
     unavailable_seconds: headline.text === "Quorum is lost." ? 600 : headline.tone === "unknown" ? null : 0,
+    rank: 0,
     alert_count: alerts.length,
     alerts: alerts.map((alert) => alert.id),
   };
@@ -95,6 +100,10 @@ function ended(incident, started) {
       since: iso(started),
       until: iso(started + 1_298_000),
     },
+    problem_began_at: iso(started),
+    problem_ended_at: iso(started + 1_298_000),
+    has_active_problem: false,
+    rank: null,
     began_at: iso(started),
     started_at: iso(started),
     ended_at: iso(started + 54.2 * MINUTE),
@@ -110,6 +119,9 @@ function ended(incident, started) {
 /** `rows`: the name, headline and alerts of each cluster with alerts. */
 export function incidentsOf(rows, now) {
   const all = rows.map(({ name, headline, alerts }, index) => open(name, headline, alerts, index === 0));
+  const tones = ["critical", "unknown", "warning", "notice"];
+  const ranked = all.toSorted((a, b) => tones.indexOf(a.headline.tone) - tones.indexOf(b.headline.tone));
+  for (const [rank, incident] of ranked.entries()) incident.rank = rank;
   return all.length === 0 ? [] : [...all, ended(all[0], now - 26 * 60 * MINUTE)];
 }
 

@@ -5,7 +5,6 @@ import { query } from "./client";
 import { ME, resources, useResource } from "./page";
 import type { Resource } from "./resources";
 import type {
-  Acknowledgements,
   AlertStory,
   Alerts,
   Channels,
@@ -65,8 +64,6 @@ export const useAlertStory = (id: string | null) =>
     every: 15_000,
     topics: ["alert"],
   });
-export const useAcknowledgements = () =>
-  useResource<Acknowledgements>("/api/v1/alerts/acks", { every: 30_000, topics: ["alert", "event"] });
 /** Channels serve all clusters, so a role for some of them may not read these. */
 export const useChannels = () => useResource<Channels>("/api/v1/alerts/channels", { every: 15_000 });
 

@@ -8,7 +8,8 @@ import type { IncidentStory, Incidents } from "./types";
 // A note of another person is no alert, so the page is also requested now and then.
 const STORY = { every: 10_000, topics: ["alert", "event"] } as const;
 const SUMMARY = { ...STORY, every: 20_000 } as const;
-const LIST = { every: 15_000, topics: ["alert"] } as const;
+// When a problem ends, the status changes, but its alerts do not.
+const LIST = { every: 15_000, topics: ["alert", "status"] } as const;
 
 const pathOf = (id: string | null) => (id === null ? null : `/api/v1/incidents/${encodeURIComponent(id)}`);
 
@@ -18,6 +19,13 @@ export const useIncident = (id: string | null): Resource<IncidentStory> =>
 /** For pages that do not show its notes. */
 export const useIncidentSummary = (id: string | null): Resource<IncidentStory> =>
   useResource<IncidentStory>(pathOf(id), SUMMARY);
+
+/** The open incidents of all clusters, except informational ones. */
+export const useOpenIncidents = (): Resource<Incidents> =>
+  useResource<Incidents>("/api/v1/incidents?state=open&severity=warning", {
+    every: 30_000,
+    topics: ["alert", "event"],
+  });
 
 /** While a new search is under way, the answer to the last one stays. */
 export function useIncidents(parameters: Record<string, string | number | null>): Resource<Incidents> {

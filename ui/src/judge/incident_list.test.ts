@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Headline, Incident } from "../data/types";
-import { byUrgency, monthsOf, openGroupsOf } from "./incident_list";
+import { monthsOf, openGroupsOf } from "./incident_list";
 
 const incident = (cluster: string, tone: Headline["tone"], started: string, unavailable: number | null = 0) =>
   ({
@@ -10,19 +10,6 @@ const incident = (cluster: string, tone: Headline["tone"], started: string, unav
     ended_at: started,
     unavailable_seconds: unavailable,
   }) as Incident;
-
-test("the worst is first, then the oldest, then the name", () => {
-  const rows = [
-    { ...incident("info", "warning", "2026-11-01"), severity: "info" as const },
-    incident("c10", "warning", "2026-12-02"),
-    incident("c9", "warning", "2026-12-02"),
-    incident("old", "warning", "2026-12-01"),
-    incident("gone", "unknown", "2026-12-05", null),
-    incident("slow", "critical", "2026-12-03"),
-    incident("down", "critical", "2026-12-04", 60),
-  ];
-  expect(rows.sort(byUrgency).map((row) => row.cluster)).toEqual(["down", "slow", "gone", "old", "c9", "c10", "info"]);
-});
 
 test("ended incidents are grouped by month", () => {
   const rows = [
@@ -38,9 +25,10 @@ test("ended incidents are grouped by month", () => {
 });
 
 test("only the incidents that the bar counts are listed as open", () => {
-  const of = (severity: string, recovered: number | null) =>
-    ({ severity, recovered_after_seconds: recovered }) as Incident;
-  const groups = openGroupsOf([of("critical", 40), of("warning", null), of("critical", null), of("info", null)]);
+  // The worst problem of each has ended, such as a lost quorum. A member may still be down.
+  const of = (severity: string, isActive: boolean) =>
+    ({ severity, recovered_after_seconds: 40, has_active_problem: isActive }) as Incident;
+  const groups = openGroupsOf([of("critical", false), of("warning", true), of("critical", true), of("info", true)]);
   expect(groups.map(([title, { length }]) => `${title} ${length}`)).toEqual([
     "Open 2",
     "Informational 1",

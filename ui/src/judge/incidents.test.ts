@@ -1,26 +1,31 @@
 import { expect, test } from "vitest";
-import type { Alert, Headline, Incident } from "../data/types";
-import { openIncidents } from "./incidents";
+import type { Alert, Incident } from "../data/types";
+import { openIncidents, peopleByCluster } from "./incidents";
 import { alertOf } from "./testing";
 
-const down = alertOf({ id: "down", rule: "MemberUnreachable", incident_id: "1" });
-const risk = alertOf({ id: "risk", severity: "critical", incident_id: "1" });
-const slow = alertOf({ id: "slow", rule: "FsyncSlow" });
-const soon = alertOf({ id: "soon", state: "pending" });
-const headline = (tone: Headline["tone"]) => ({ text: tone, tone }) as Headline;
-const known = { id: "1", cause: "down", headline: headline("warning"), started_at: "2026-12-22" } as Incident;
+const down = alertOf({ id: "down", rule: "MemberUnreachable", incident_id: "1", rank: 0 });
+const risk = alertOf({ id: "risk", severity: "critical", incident_id: "1", rank: 1 });
+const slow = alertOf({ id: "slow", rule: "FsyncSlow", incident_id: "2", rank: 2 });
+const soon = alertOf({ id: "soon", state: "pending", rank: 3 });
+const ranked = (...ids: string[]) => ids.map((id, rank) => ({ id, rank }) as Incident);
 
 const show = (alerts: Alert[], incidents: Incident[] = []) =>
   openIncidents(alerts, incidents).map((each) => `${each.id}: ${each.alerts.map((alert) => alert.id).join(" ")}`);
 
-test("alerts of an incident are together, the cause first", () => {
-  expect(show([slow, risk, down, soon], [known])).toContain("1: down risk");
-  expect(show([risk, down])).toEqual(["1: risk down"]);
+test("alerts of an incident are together, in the monitor's order", () => {
+  expect(show([slow, risk, down, soon])).toEqual(["1: down risk", "2: slow"]);
   expect(show([soon])).toEqual([]);
 });
 
-test("the incident that affects applications most is first", () => {
-  const other = { ...slow, headline: headline("critical") };
-  expect(show([down, other], [known])).toEqual(["slow: slow", "1: down"]);
-  expect(show([down, { ...slow, headline: headline("notice") }], [known])).toEqual(["1: down", "slow: slow"]);
+test("incidents are in the monitor's order", () => {
+  expect(show([down, slow], ranked("2", "1"))).toEqual(["2: slow", "1: down"]);
+  expect(show([down, slow], ranked("1", "2"))).toEqual(["1: down", "2: slow"]);
+  expect(show([down, slow], ranked("2"))).toEqual(["2: slow", "1: down"]);
+});
+
+test("someone works on a cluster if all of its active incidents are acknowledged", () => {
+  const of = (cluster: string, by: string | null, isActive = true) =>
+    ({ cluster, acknowledgement: by && { by }, has_active_problem: isActive }) as Incident;
+  const people = peopleByCluster([of("a", "ann"), of("a", null, false), of("b", "ben"), of("b", null)]);
+  expect([...people]).toEqual([["a", "ann"]]);
 });

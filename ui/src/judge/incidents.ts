@@ -1,27 +1,27 @@
-// Alerts that have one cause are one incident.
-import type { Acknowledgement, Alert, Headline, Incident } from "../data/types";
-import { bySeverity, byTone, seriousOf } from "./severity";
+// The alerts of each incident, in the monitor's order.
+import type { Alert, Headline, Incident } from "../data/types";
 
 export interface OpenIncident {
   /** That of the alert if it has no incident yet. */
   id: string;
   headline: Headline;
-  /** Those that fire, the cause first. */
+  /** Those that fire, the leading one first. */
   alerts: Alert[];
   /** What the list of incidents says; undefined: it is not that new. */
   known: Incident | undefined;
 }
 
-/** The most severe first, then the oldest. */
-export const byRank = (a: Alert, b: Alert) =>
-  bySeverity(a, b) || (a.pending_since ?? "").localeCompare(b.pending_since ?? "") || a.id.localeCompare(b.id);
+type Ranked = { rank?: number | null } | undefined;
+const rankOf = (ranked: Ranked) => ranked?.rank ?? Number.MAX_SAFE_INTEGER;
+
+/** For alerts and incidents. What the monitor has not ranked keeps its order, at the end. */
+export const byRank = (a: Ranked, b: Ranked) => rankOf(a) - rankOf(b);
 
 /** The alerts that fire, by incident, the worst first. */
 export function openIncidents(alerts: readonly Alert[], known: readonly Incident[]): OpenIncident[] {
   const byId = new Map(known.map((incident) => [incident.id, incident]));
   const groups = new Map<string, Alert[]>();
-  for (const alert of alerts) {
-    if (alert.state !== "firing") continue;
+  for (const alert of alerts.filter(({ state }) => state === "firing").sort(byRank)) {
     const id = alert.incident_id ?? alert.id;
     const rows = groups.get(id);
     if (rows) rows.push(alert);
@@ -29,18 +29,9 @@ export function openIncidents(alerts: readonly Alert[], known: readonly Incident
   }
   const incidents = [...groups].map(([id, rows]): OpenIncident => {
     const incident = byId.get(id);
-    const isCause = (alert: Alert) => Number(alert.id !== incident?.cause);
-    rows.sort((a, b) => isCause(a) - isCause(b) || byRank(a, b));
-    const worst = [...rows].sort(byRank)[0] as Alert;
-    return { id, headline: incident?.headline ?? worst.headline, alerts: rows, known: incident };
+    return { id, headline: incident?.headline ?? (rows[0] as Alert).headline, alerts: rows, known: incident };
   });
-  const began = ({ known: incident, alerts: rows }: OpenIncident) =>
-    incident?.started_at ?? rows[0]?.firing_since ?? "";
-  const stopsWrites = ({ known: incident }: OpenIncident) => Number(Boolean(incident?.unavailable_seconds));
-  return incidents.sort(
-    (a, b) =>
-      byTone(a, b) || stopsWrites(b) - stopsWrites(a) || began(a).localeCompare(began(b)) || a.id.localeCompare(b.id),
-  );
+  return incidents.sort((a, b) => byRank(a.known, b.known));
 }
 
 /** Its alerts only wait to resolve. */
@@ -59,15 +50,11 @@ export function pendingOf(alerts: readonly Alert[]) {
 export const countIncidents = (alerts: readonly Alert[]): number =>
   new Set(alerts.map((alert) => alert.incident_id ?? alert.id)).size;
 
-/** Who works on the clusters whose alerts are all acknowledged. */
-export function peopleByCluster(
-  alerts: readonly Alert[],
-  acknowledgements: readonly Acknowledgement[],
-): ReadonlyMap<string, string> {
-  const by = new Map(acknowledgements.map((each) => [each.alert_id, each.by]));
+/** Who works on the clusters whose active incidents are all acknowledged. */
+export function peopleByCluster(incidents: readonly Incident[]): ReadonlyMap<string, string> {
   const people = new Map<string, Set<string | undefined>>();
-  for (const { id, cluster } of seriousOf(alerts)) {
-    people.set(cluster, (people.get(cluster) ?? new Set()).add(by.get(id)));
+  for (const { acknowledgement, cluster } of incidents.filter((each) => each.has_active_problem)) {
+    people.set(cluster, (people.get(cluster) ?? new Set()).add(acknowledgement?.by));
   }
   return new Map(
     [...people].flatMap(([cluster, names]) => (names.has(undefined) ? [] : [[cluster, [...names].join(", ")]])),

@@ -170,7 +170,11 @@ function Content({ story }: { story: AlertStory }) {
         </div>
         <div className="aside">
           {silencing && (
-            <SilenceForm matchers={matchersOf(alert)} alerts={alerts ?? [alert]} onClose={() => setSilencing(false)} />
+            <SilenceForm
+              silences={[matchersOf(alert)]}
+              alerts={alerts ?? [alert]}
+              onClose={() => setSilencing(false)}
+            />
           )}
           {fresh.metric && <AlertChart alert={fresh} metric={fresh.metric} rule={rule} members={members} />}
           <h2>Timeline</h2>

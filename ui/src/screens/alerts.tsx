@@ -13,7 +13,7 @@ import type { Alert } from "../data/types";
 import { channelsSummary } from "../judge/channel";
 import { byName, nameOf } from "../judge/member";
 import { informationalOf, seriousOf } from "../judge/severity";
-import { matchersOf } from "../judge/silence";
+import { matchersOf, silencesOf } from "../judge/silence";
 import { count } from "../text/units";
 import { Channels } from "./alerts/channels";
 import { AlertHistory } from "./alerts/history";
@@ -47,10 +47,10 @@ function ChannelState() {
   );
 }
 
-/** What the form begins with: the alert to silence, or nothing but matchers. */
+/** What the form begins with: the leading alert to silence, or nothing but matchers. */
 interface Draft {
-  matchers: string[];
-  alert?: Alert;
+  silences: string[][];
+  alert?: Alert | undefined;
 }
 
 export function Alerts({ cluster }: { cluster: string | null }) {
@@ -86,7 +86,7 @@ export function Alerts({ cluster }: { cluster: string | null }) {
           onPick={(value) => setParameters({ tab: value === "now" ? null : value })}
         />
         {may("alert", cluster) && (
-          <button type="button" onClick={() => setDraft({ matchers: matchersOf({ cluster: cluster ?? "" }) })}>
+          <button type="button" onClick={() => setDraft({ silences: [matchersOf({ cluster: cluster ?? "" })] })}>
             New silence
           </button>
         )}
@@ -104,7 +104,7 @@ export function Alerts({ cluster }: { cluster: string | null }) {
                 <Now
                   {...{ cluster, alerts, rules }}
                   selected={draft?.alert?.id}
-                  onSilence={(alert) => setDraft({ matchers: matchersOf(alert), alert })}
+                  onSilence={(chosen) => setDraft({ silences: silencesOf(chosen), alert: chosen[0] })}
                 />
               )}
             </Block>
@@ -116,8 +116,8 @@ export function Alerts({ cluster }: { cluster: string | null }) {
         </div>
         {draft && (
           <SilenceForm
-            key={draft.matchers.join()}
-            matchers={draft.matchers}
+            key={draft.silences.join()}
+            silences={draft.silences}
             choices={draft.alert ? undefined : choices}
             alerts={alerts}
             onClose={() => setDraft(undefined)}

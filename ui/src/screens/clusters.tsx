@@ -13,7 +13,7 @@ import { QuorumBar, quorumOf } from "../components/quorum_bar";
 import { Rows } from "../components/rows";
 import { Sign, toneOf } from "../components/sign";
 import { usePageTitle } from "../components/title";
-import { useAcknowledgements } from "../data/cluster";
+import { useOpenIncidents } from "../data/incidents";
 import { MINUTE, useNow } from "../data/page";
 import { useAlertsAreKnown, useAllAlerts } from "../data/stream";
 import type { ClusterSummary, Headline } from "../data/types";
@@ -143,8 +143,8 @@ const ORDERS: { value: Order; text: string }[] = [
 export function Clusters({ clusters }: { clusters: ClusterSummary[] }) {
   const alerts = useAllAlerts().data;
   const areKnown = useAlertsAreKnown();
-  const acknowledgements = useAcknowledgements().data?.acknowledgements;
-  const people = useMemo(() => peopleByCluster(alerts ?? [], acknowledgements ?? []), [alerts, acknowledgements]);
+  const incidents = useOpenIncidents().data?.incidents;
+  const people = useMemo(() => peopleByCluster(incidents ?? []), [incidents]);
   const [typed, setText] = useState("");
   const text = typed.trim();
   const order = useView().parameters.get("sort") === "name" ? "name" : "worst";

@@ -15,7 +15,8 @@ import { useIncident } from "../data/incidents";
 import { MINUTE, useConnection, useNow } from "../data/page";
 import type { IncidentStory } from "../data/types";
 import { outOfDate, unknown } from "../judge/headline";
-import { matchersOf } from "../judge/silence";
+import { pendingOf } from "../judge/incidents";
+import { silencesOf } from "../judge/silence";
 import { tasksOf, turningMarks } from "../judge/timeline";
 import { firstLine } from "../text/incident";
 import { sentence } from "../text/sentence";
@@ -119,8 +120,12 @@ function Incident({ story }: { story: IncidentStory }) {
           </WhatChanged>
         )}
         <div>
-          {silencing && firing[0] && (
-            <SilenceForm matchers={matchersOf(firing[0])} alerts={firing} onClose={() => setSilencing(false)} />
+          {silencing && firing.length > 0 && (
+            <SilenceForm
+              silences={silencesOf([...firing, ...firing.flatMap(pendingOf(listed).foldedInto)])}
+              alerts={firing}
+              onClose={() => setSilencing(false)}
+            />
           )}
           <Timeline story={story} />
         </div>

@@ -15,7 +15,9 @@ import { useIncidents } from "../data/incidents";
 import { MINUTE, useNow } from "../data/page";
 import type { Incident } from "../data/types";
 import { wordsOf } from "../judge/headline";
-import { byUrgency, hasRecovered, monthsOf, openGroupsOf } from "../judge/incident_list";
+import { monthsOf, openGroupsOf } from "../judge/incident_list";
+import { byRank } from "../judge/incidents";
+import { lengthText, problemLength } from "../text/incident";
 import { month, since } from "../text/time";
 import { count, exact } from "../text/units";
 import { ReportButton } from "./incidents/report";
@@ -31,11 +33,15 @@ const MOST = 1000;
 const idOf = (incident: Incident) => incident.id;
 
 function Row({ incident, now }: { incident: Incident; now: number }) {
-  const { headline, acknowledgement, began_at: began, ended_at: ended, unavailable_seconds: without } = incident;
+  const {
+    headline,
+    acknowledgement,
+    problem_began_at: began,
+    ended_at: ended,
+    unavailable_seconds: without,
+  } = incident;
   const { text, impact, inUtc } = wordsOf(headline, now);
-  // Alerts resolve some time after the problem has ended.
-  const lasted = incident.recovered_after_seconds ?? incident.resolved_after_seconds;
-  const isResolving = ended === null && hasRecovered(incident);
+  const isResolving = ended === null && !incident.has_active_problem;
   const tone = toneOf(ended === null && incident.severity !== "info" ? headline.tone : incident.severity);
   return (
     <tr className={isResolving ? "muted" : undefined}>
@@ -52,9 +58,15 @@ function Row({ incident, now }: { incident: Incident; now: number }) {
       <td>
         <Moment at={began} now={now} text={since} />
       </td>
-      <td className="num">{lasted === null ? <Age since={began} /> : exact(lasted)}</td>
+      <td className="num">{problemLength(incident) ?? <Age since={began} />}</td>
       <td className="num">
-        {without === null ? "unknown" : without === 0 ? <span className="muted">0</span> : exact(without)}
+        {without === null ? (
+          "unknown"
+        ) : without === 0 ? (
+          <span className="muted">0</span>
+        ) : (
+          lengthText(incident, without)
+        )}
       </td>
       <td>{acknowledgement?.by ?? <span className="muted">not acknowledged</span>}</td>
     </tr>
@@ -89,7 +101,7 @@ function Group({ title, note, incidents, now }: GroupProps) {
 
 function Table({ incidents, isSearch }: { incidents: readonly Incident[]; isSearch: boolean }) {
   const now = useNow(MINUTE);
-  const open = useMemo(() => incidents.filter((each) => each.ended_at === null).sort(byUrgency), [incidents]);
+  const open = useMemo(() => incidents.filter((each) => each.ended_at === null).sort(byRank), [incidents]);
   const months = useMemo(
     () =>
       monthsOf(
@@ -139,9 +151,7 @@ export function IncidentsScreen({ cluster }: { cluster: string | null }) {
     q: words || null,
     limit,
   });
-  const open = answer.data?.incidents.filter(
-    (each) => each.ended_at === null && each.severity !== "info" && !hasRecovered(each),
-  ).length;
+  const open = answer.data?.incidents.filter((each) => each.has_active_problem && each.severity !== "info").length;
   const title = !open || answer.problem ? "Incidents" : count(open, "open incident");
   usePageTitle(cluster ? `${title} · ${cluster}` : title);
   return (

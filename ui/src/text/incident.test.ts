@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { IncidentStory } from "../data/types";
-import { afterText, currentCause, incidentText } from "./incident";
+import type { Incident, IncidentStory } from "../data/types";
+import { afterText, currentCause, incidentText, problemLength } from "./incident";
 import { showInUtc } from "./time";
 
 const STORY = {
@@ -54,4 +54,18 @@ test.each([
   [272.6, "after 4 min 33 s"],
 ])("a step after %d seconds is %s", (seconds, text) => {
   expect(afterText(seconds)).toBe(text);
+});
+
+test.each([
+  [null, false, undefined],
+  ["2026-12-22T00:05:20Z", false, "20 s"],
+  ["2026-12-22T00:05:20Z", true, "at least 20 s"],
+])("the length is that of the problem in the headline, until %s", (ended, isUnobserved, text) => {
+  const incident = {
+    began_at: "2026-12-22T00:00:00Z",
+    problem_began_at: "2026-12-22T00:05:00Z",
+    problem_ended_at: ended,
+    is_end_unobserved: isUnobserved,
+  };
+  expect(problemLength(incident as Incident)).toBe(text);
 });

@@ -20,7 +20,7 @@ import { wordsOf } from "../../judge/headline";
 import { hasEnded, type OpenIncident, openIncidents, pendingOf } from "../../judge/incidents";
 import { informationalOf } from "../../judge/severity";
 import { againstLimit } from "../../judge/values";
-import { currentCause } from "../../text/incident";
+import { currentCause, problemLength } from "../../text/incident";
 import { parse, secondsSince, since } from "../../text/time";
 import { age, count, UNKNOWN } from "../../text/units";
 
@@ -29,7 +29,7 @@ interface Props {
   alerts: readonly Alert[];
   rules: readonly Rule[];
   selected: string | undefined;
-  onSilence: (alert: Alert) => void;
+  onSilence: (alerts: readonly Alert[]) => void;
 }
 
 const NO_INCIDENTS: readonly Incident[] = [];
@@ -161,7 +161,7 @@ interface RowProps {
   /** Pending alerts of the same problems. */
   related: readonly Alert[];
   selected: string | undefined;
-  onSilence: (alert: Alert) => void;
+  onSilence: (alerts: readonly Alert[]) => void;
 }
 
 function IncidentRows({ incident, related, selected, onSilence }: RowProps) {
@@ -175,6 +175,7 @@ function IncidentRows({ incident, related, selected, onSilence }: RowProps) {
   const unacknowledged = isOver || known?.acknowledgement ? [] : alerts.filter((alert) => !alert.acknowledgement);
   const marked = alerts.some((alert) => alert.id === selected) ? "selected" : "";
   const current = known && !isOver ? currentCause(known) : null;
+  const length = known && problemLength(known);
   const label = current?.certainty === "possible" ? "possible cause" : "cause";
   const cause = current ? `${label}: ${current.text}` : <code>{first.rule}</code>;
   return (
@@ -188,7 +189,7 @@ function IncidentRows({ incident, related, selected, onSilence }: RowProps) {
           <Words headline={headline} href={known ? incidentAddress(incident.id) : alertAddress(first.id)} />
         </td>
         <td className="num">
-          {isOver ? UNKNOWN : <Age since={known?.began_at ?? first.firing_since ?? first.pending_since} />}
+          {length ?? (isOver ? UNKNOWN : <Age since={known?.problem_began_at ?? first.pending_since} />)}
         </td>
         <td className="num">{channels.length > 0 ? channels.join(", ") : "not sent"}</td>
       </tr>
@@ -207,8 +208,8 @@ function IncidentRows({ incident, related, selected, onSilence }: RowProps) {
               Acknowledge
             </AcknowledgeButton>
           )}
-          {may("alert", first.cluster) && !isOver && !first.muted_by && (
-            <button type="button" className="plain" onClick={() => onSilence(first)}>
+          {may("alert", first.cluster) && !isOver && alerts.some((alert) => !alert.muted_by) && (
+            <button type="button" className="plain" onClick={() => onSilence([...alerts, ...related])}>
               Silence
             </button>
           )}
@@ -281,7 +282,7 @@ function Pending({
         </td>
         <td colSpan={2} className="num">
           {may("alert", alert.cluster) && !alert.muted_by && (
-            <button type="button" className="plain" onClick={() => onSilence(alert)}>
+            <button type="button" className="plain" onClick={() => onSilence([alert, ...related])}>
               Silence
             </button>
           )}

@@ -1,4 +1,4 @@
-// A new silence, with the alerts and messages that it mutes.
+// A new silence, or those that an incident needs, with the alerts and messages that they mute.
 import { type KeyboardEvent, useEffect, useState } from "react";
 import { savedName, saveName } from "../../components/acknowledge";
 import { ActionButton, useAction } from "../../components/action";
@@ -16,20 +16,29 @@ const PATH = "/api/v1/silences";
 const LENGTHS = ["30 min", "1 h", "4 h", "1 d", "7 d"].map((text) => ({ value: text, text }));
 
 interface Effect {
-  preview: SilencePreview | undefined;
+  preview: ({ alerts: string[]; warnings: string[] } & Partial<SilencePreview>) | undefined;
   problem: Error | undefined;
 }
 
-function useEffectOf(matchers: readonly string[]): Effect {
+/** A notification may have alerts of several silences, so the counts of their previews cannot be added. */
+const merged = (previews: SilencePreview[]): Effect["preview"] =>
+  previews.length === 1
+    ? previews[0]
+    : {
+        alerts: [...new Set(previews.flatMap(({ alerts }) => alerts))],
+        warnings: [...new Set(previews.flatMap(({ warnings }) => warnings))],
+      };
+
+function useEffectOf(silences: readonly string[][]): Effect {
   const [effect, setEffect] = useState<Effect>({ preview: undefined, problem: undefined });
-  const key = JSON.stringify(matchers);
+  const key = JSON.stringify(silences.filter((matchers) => matchers.length > 0));
   useEffect(() => {
     let shown = true;
     const show = (next: Partial<Effect>) => shown && setEffect({ preview: undefined, problem: undefined, ...next });
     if (key === "[]") return void show({});
-    const body = { matchers: JSON.parse(key), for: "1h" };
-    change<SilencePreview>("POST", `${PATH}?dry_run=true`, body).then(
-      (preview) => show({ preview }),
+    const ask = (matchers: string[]) => change<SilencePreview>("POST", `${PATH}?dry_run=true`, { matchers, for: "1h" });
+    Promise.all((JSON.parse(key) as string[][]).map(ask)).then(
+      (previews) => show({ preview: merged(previews) }),
       (problem) => show({ problem }),
     );
     return () => {
@@ -124,6 +133,30 @@ function Matchers({ matchers, onChange }: MatchersProps) {
   );
 }
 
+function Others({ silences, onRemove }: { silences: string[][]; onRemove: (matchers: string[]) => void }) {
+  if (silences.length === 0) return null;
+  return (
+    <>
+      <p className="label">Also silenced, as part of the same problem</p>
+      <div className="input">
+        {silences.map((matchers) => (
+          <span key={matchers.join()} className="chip">
+            {matchers.join(" ")}
+            <button
+              type="button"
+              className="plain"
+              aria-label={`Remove ${matchers.join(" ")}`}
+              onClick={() => onRemove(matchers)}
+            >
+              ×
+            </button>
+          </span>
+        ))}
+      </div>
+    </>
+  );
+}
+
 type Choices = Record<Label, readonly string[]>;
 
 const LABELS = [
@@ -152,8 +185,8 @@ function Choose({ choices, matchers, onChange }: MatchersProps & { choices: Choi
 }
 
 interface Props {
-  /** To begin with. */
-  matchers: string[];
+  /** The matchers of each silence to create. Those of the first one can be edited. */
+  silences: string[][];
   choices?: Choices | undefined;
   /** Those that are active; undefined: not known. */
   alerts: readonly Alert[] | undefined;
@@ -169,13 +202,15 @@ function reveal(form: HTMLFormElement | null): void {
   if (top < 0 || top > innerHeight / 2) form.scrollIntoView();
 }
 
-export function SilenceForm({ matchers: initial, choices, alerts, onClose, onCreated }: Props) {
-  const [matchers, setMatchers] = useState(initial);
+export function SilenceForm({ silences, choices, alerts, onClose, onCreated }: Props) {
+  const [matchers, setMatchers] = useState(silences[0] ?? []);
+  const [others, setOthers] = useState(silences.slice(1));
+  const drop = (other: string[]) => setOthers((all) => all.filter((each) => each !== other));
   const [start, setStart] = useState(Number.NaN);
   const [length, setLength] = useState("4 h");
   const [asked, setAsked] = useState(false);
   const { namesAuthor } = useRights();
-  const effect = useEffectOf(matchers);
+  const effect = useEffectOf([matchers, ...others]);
   const now = useNow(MINUTE);
   const seconds = parseDuration(length);
   const firing = alerts?.filter((each) => each.state === "firing");
@@ -185,13 +220,17 @@ export function SilenceForm({ matchers: initial, choices, alerts, onClose, onCre
     if (isCritical && !asked) return setAsked(true);
     const by = String(form.get("by") ?? "");
     if (by) saveName(by);
-    await change("POST", PATH, {
-      matchers,
+    const settings = {
       for: `${seconds}s`,
       comment: String(form.get("comment")),
       ...(isLater ? { starts_at: new Date(start).toISOString() } : {}),
       ...(by ? { created_by: by } : {}),
-    });
+    };
+    for (const each of [...others, matchers]) {
+      await change("POST", PATH, { matchers: each, ...settings });
+      // After a failure, the next attempt creates only the missing ones.
+      drop(each);
+    }
     resources.refresh("/api/v1/");
     onClose();
     onCreated?.();
@@ -201,6 +240,7 @@ export function SilenceForm({ matchers: initial, choices, alerts, onClose, onCre
       <h2>Silence</h2>
       {choices && <Choose choices={choices} matchers={matchers} onChange={setMatchers} />}
       <Matchers matchers={matchers} onChange={setMatchers} />
+      <Others silences={others} onRemove={drop} />
       {choices && (
         <label>
           Start <span className="muted">(empty: now)</span>

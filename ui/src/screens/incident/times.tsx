@@ -49,6 +49,8 @@ function Budget({ story }: { story: IncidentStory }) {
 export function Times({ story }: { story: IncidentStory }) {
   const { acknowledgement, impact_after_seconds: impact } = story;
   const began = parse(story.began_at) ?? 0;
+  const later = story.is_end_unobserved ? "or later, while the monitor was stopped" : "";
+  const start = impact !== null && impact >= 1 ? `began ${afterText(impact)}` : "";
   return (
     <dl className="facts five">
       <Step name="Alert sent" began={began} after={story.notified_after_seconds} note={story.notified.join(", ")} />
@@ -58,7 +60,7 @@ export function Times({ story }: { story: IncidentStory }) {
         began={began}
         after={story.recovered_after_seconds}
         otherwise="unknown"
-        note={impact !== null && impact >= 1 ? `began ${afterText(impact)}` : ""}
+        note={[later, start].filter(Boolean).join(", ")}
       />
       <Step name="All alerts resolved" began={began} after={story.resolved_after_seconds} />
       <Budget story={story} />

@@ -13,12 +13,12 @@ import { incidentText } from "../../text/incident";
 import { clock, date, minute, parse, sameDay, since, utc } from "../../text/time";
 import { list } from "../../text/units";
 
+/** Milliseconds: the alerts of one fault notice it this far apart. */
+const NOTICED_WITHIN = 10_000;
+
 interface Props {
   story: IncidentStory;
 }
-
-/** The first characters tell incidents apart; the link has them all. */
-const shortId = ({ id }: IncidentStory) => `Incident ${id.slice(0, 6)}`;
 
 function Share({ story }: Props) {
   const now = useNow(MINUTE);
@@ -47,7 +47,8 @@ interface OpenProps extends Props {
 export function OpenTop({ story, isOver, silencing, onSilence }: OpenProps) {
   const { may } = useRights();
   const now = useNow(MINUTE);
-  const started = parse(story.began_at) ?? now;
+  const started = parse(story.problem_began_at) ?? now;
+  const firstSign = parse(story.began_at) ?? started;
   const firing = isOver ? [] : story.alerts.filter((alert) => alert.state === "firing");
   return (
     <HeadlineSection
@@ -67,7 +68,8 @@ export function OpenTop({ story, isOver, silencing, onSilence }: OpenProps) {
         )}
       </div>
       <p>
-        {shortId(story)}, since <time title={utc(started)}>{clock(started)}</time>
+        Incident {story.id}, since <time title={utc(started)}>{clock(started)}</time>
+        {started - firstSign >= NOTICED_WITHIN && ` (first signs at ${clock(firstSign)})`}
       </p>
       {!story.acknowledgement && <ReadOnly action="alert" cluster={story.cluster} />}
     </HeadlineSection>
@@ -81,7 +83,7 @@ export function EndedTop({ story }: Props) {
   return (
     <HeadlineSection
       headline={story.headline}
-      note={`${shortId(story)} on ${story.cluster}, ${from} to ${to}. Resolved.`}
+      note={`Incident ${story.id} on ${story.cluster}, ${from} to ${to}. Resolved.`}
     >
       <div className="buttons">
         <Share story={story} />

@@ -9,12 +9,12 @@ import { timesOf, type Window } from "../../data/history";
 import { useResource } from "../../data/page";
 import type { Incident, Incidents } from "../../data/types";
 import { wordsOf } from "../../judge/headline";
+import { problemLength } from "../../text/incident";
 import { parse, since } from "../../text/time";
-import { age } from "../../text/units";
 
 const NAMED = 3;
 
-/** `to` is infinite while the incident is open. */
+/** `to` is infinite while the problem in its headline lasts. */
 export type IncidentRange = Range & { incident: Incident };
 
 export function useIncidentRanges(cluster: string, window: Window): readonly IncidentRange[] {
@@ -23,13 +23,8 @@ export function useIncidentRanges(cluster: string, window: Window): readonly Inc
   return useMemo(
     () =>
       (data?.incidents ?? []).flatMap((incident) => {
-        const from = parse(incident.began_at);
-        if (from === undefined) return [];
-        // Alerts are resolved some time after the problem has ended.
-        const lasted = incident.recovered_after_seconds;
-        return [
-          { incident, from, to: lasted === null ? (parse(incident.ended_at) ?? Infinity) : from + 1000 * lasted },
-        ];
+        const from = parse(incident.problem_began_at);
+        return from === undefined ? [] : [{ incident, from, to: parse(incident.problem_ended_at) ?? Infinity }];
       }),
     [data],
   );
@@ -49,7 +44,7 @@ export function IncidentLinks({ incidents, range, now }: Props) {
         <span key={incident.id}>
           <Sign tone={toneOf(incident.severity)} />
           {Number.isFinite(to)
-            ? `Incident at ${since(from, now)}, for ${age((to - from) / 1000)}:`
+            ? `Incident at ${since(from, now)}, for ${problemLength(incident)}:`
             : `Incident since ${since(from, now)}:`}{" "}
           <Link href={incidentAddress(incident.id)}>{wordsOf(incident.headline, now).text}</Link>
         </span>
