@@ -8,9 +8,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "alert/cause/explains.hpp"
 #include "app/evaluator.hpp"
 #include "collect/testing/test_cluster.hpp"
+#include "insight/incident/recorded_cause.hpp"
 
 namespace etcdmon::replay {
 namespace {
@@ -80,9 +80,13 @@ class ChosenLead : public ::testing::Test {
   std::string recorded_cause_of(const model::Alert& alert) const {
     auto records = ended_causes_;
     if (view_->causes) records.insert(records.end(), view_->causes->begin(), view_->causes->end());
-    const auto* const record = alert::cause_of(
-        alert::ref_of(alert.rule, alert.subject, alert.pending_since, {}, alert.id), records);
-    return record == nullptr ? "" : record->diagnosis.text;
+    model::Incident incident;
+    incident.cluster = alert.cluster;
+    incident.started_at = alert.firing_since.value_or(WallTime());
+    incident.effect.rule = alert.rule;
+    incident.effect.since = alert.pending_since;
+    const auto record = insight::recorded_cause_of(incident, records);
+    return record ? record->diagnosis.text : "";
   }
 
   collect::test::TestCluster cluster_{"prod", {"s1", "s2", "s3"}};

@@ -60,7 +60,7 @@ void say_changes(const Breach& breach, Finding& out) {
   out.summary =
       fmt::format("The leader of {} has changed {}.", breach.cluster(), describe_changes(changes));
   out.detail = describe_last_change(breach.input);
-  out.since = start_of_last_series(changes);
+  out.since = changes.front();
 }
 
 // What both rules on changes have in common.

@@ -21,10 +21,6 @@ constexpr Duration kStable = 10min;
 constexpr std::chrono::minutes kRestartTakes{10};
 constexpr std::chrono::seconds kClocksDiffer{10};
 
-bool is_stable(Duration lasted, Duration longest_before) {
-  return lasted >= std::clamp(2 * longest_before, kStableAtLeast, kStable);
-}
-
 // Whether the old leader is down, has left the cluster, or was restarted at that time.
 bool has_stopped(const RuleInput& input, const LeaderChange& change) {
   if (change.from.none()) return false;
@@ -66,19 +62,8 @@ std::vector<SteadyTime> current_changes(const RuleInput& input, std::chrono::min
   Duration longest{0};
   for (std::size_t i = 1; i < times.size(); ++i)
     longest = std::max(longest, times[i] - times[i - 1]);
-  if (is_stable(now - times.back(), longest)) return {};
+  if (now - times.back() >= std::clamp(2 * longest, kStableAtLeast, kStable)) return {};
   return times;
-}
-
-SteadyTime start_of_last_series(const std::vector<SteadyTime>& changes) {
-  auto start = changes.front();
-  Duration longest{0};
-  for (std::size_t i = 1; i < changes.size(); ++i) {
-    const auto lasted = changes[i] - changes[i - 1];
-    if (is_stable(lasted, longest)) start = changes[i];
-    longest = std::max(longest, lasted);
-  }
-  return start;
 }
 
 std::string describe_changes(const std::vector<SteadyTime>& changes) {

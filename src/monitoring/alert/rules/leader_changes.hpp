@@ -16,10 +16,6 @@ std::vector<SteadyTime> unplanned_changes(const RuleInput& input, SteadyTime fro
 /// Those within `window` before the last one. Empty if the leader has been stable since then.
 std::vector<SteadyTime> current_changes(const RuleInput& input, std::chrono::minutes window);
 
-/// The first of the changes since the leader was last stable. Earlier ones still count, but had a
-/// cause of their own. Precondition: `changes` is not empty.
-SteadyTime start_of_last_series(const std::vector<SteadyTime>& changes);
-
 /// "6 times within 9 minutes"
 std::string describe_changes(const std::vector<SteadyTime>& changes);
 

@@ -32,8 +32,12 @@ std::optional<RecordedCause> recorded_cause_of(const model::Incident& incident,
                                                std::span<const RecordedCause> records) {
   const auto& effect = incident.effect;
   const auto problem = alert::fingerprint(incident.cluster, effect.rule, effect.subject);
-  const auto asked = alert::ref_of(effect.rule, effect.subject, effect.since,
-                                   effect.until ? effect.until : incident.ended_at, problem);
+  auto asked = alert::ref_of(effect.rule, effect.subject, effect.since,
+                             effect.until ? effect.until : incident.ended_at, problem);
+  // Elections are dated from the first one that was counted, but were no problem until there were
+  // too many. The cause of the first ones may have been repaired long before.
+  if (asked.kind == alert::ProblemKind::kElections)
+    asked.since = std::max(asked.since, incident.started_at);
   std::vector<RecordedCause> related;
   std::ranges::copy_if(records, std::back_inserter(related), [&asked](const RecordedCause& each) {
     return alert::explains(each, asked);
