@@ -116,10 +116,16 @@ const FollowedStep kFollowedSteps[] = {
 };
 // clang-format on
 
+bool changes(const model::Advice& step) {
+  return !step.command.empty() && !step.touches.starts_with("nothing");
+}
+
 model::Advice next_step_of(const model::ClusterView& view) {
   if (view.maintenance) return view.maintenance->steps.front();
   const auto& lead = view.conclusion.lead;
-  return lead && lead->severity > model::Severity::kInfo ? lead->advice : model::Advice();
+  // A healthy cluster has notices too, such as one about its release.
+  const bool counts = lead && (lead->severity > model::Severity::kInfo || changes(lead->advice));
+  return counts ? lead->advice : model::Advice();
 }
 
 std::vector<std::string> verbs_of(const model::Advice& step) {
@@ -138,7 +144,7 @@ void add_changing_commands(const model::ClusterView& view, std::set<std::string>
   for (const auto rule : rules) {
     for (const auto& member : facts.members) {
       const auto step = alert::advise({facts, access, rule, member.name, member.id, 500});
-      if (step.touches.starts_with("nothing")) continue;
+      if (!changes(step)) continue;
       for (auto& verb : verbs_of(step)) commands.insert(std::move(verb));
     }
   }
@@ -158,7 +164,7 @@ TEST(NextStep, EndsItsProblemOrIsFollowedByADifferentOne) {
     EXPECT_EQ(fmt::to_string(fmt::join(verbs, ", ")), row.commands) << step.text;
     followed.insert(verbs.begin(), verbs.end());
     const auto error = cluster.run(step);
-    cluster.wait(3min);
+    cluster.wait(45s);
     const auto next = next_step_of(cluster.view());
     EXPECT_NE(next.command, step.command) << error;
     EXPECT_THAT(next.text, HasSubstr(row.then));

@@ -45,7 +45,7 @@ std::vector<std::string> lines_of(const std::string& command) {
 OperatedCluster::OperatedCluster() {
   state_.started = SteadyTime(std::chrono::seconds(1'000));
   fill(data_);
-  wait(std::chrono::seconds(40));
+  wait(std::chrono::seconds(12));
 }
 
 std::vector<std::string> OperatedCluster::names() const {
@@ -107,8 +107,12 @@ void OperatedCluster::wait(std::chrono::seconds time) {
     member.values.set(Metric::kRevision, static_cast<double>(revision));
     member.values.set(Metric::kCompactRevision, static_cast<double>(compacted));
   }
-  const std::chrono::seconds interval(time > std::chrono::minutes(5) ? 10 : 1);
-  for (; time.count() > 0; time -= interval) {
+  // Long waits are for rules that need them, so nothing changes after their first minute.
+  for (auto passed = std::chrono::seconds(0); passed < time;) {
+    const bool is_quiet = time > std::chrono::minutes(5) && passed >= std::chrono::minutes(1);
+    const std::chrono::seconds interval(is_quiet ? 30 : 1);
+    sim.options.pulse_interval = interval;
+    passed += interval;
     sim.advance(interval);
     evaluate_once();
   }
