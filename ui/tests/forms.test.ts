@@ -43,6 +43,22 @@ test("a test of a channel that hangs blames the channel, and is audited as faile
   await page.context().close();
 });
 
+test("a double-click sends once, also if the answer comes between its clicks", async () => {
+  const { page } = await world.open("/ui/c/prod-eu/alerts?tab=channels");
+  let sent = 0;
+  await page.route("**/alerts/test", (route) => route.fulfill({ json: { delivered: true, took_ms: ++sent } }));
+  const button = page.getByRole("button", { name: "Send a test" });
+  await button.click();
+  await page.getByText("delivered in 1 ms").waitFor();
+  await button.hover();
+  await page.mouse.down({ clickCount: 2 });
+  await page.mouse.up({ clickCount: 2 });
+  await button.click();
+  await page.getByText(/delivered in [23] ms/).waitFor();
+  expect(sent).toBe(2);
+  await page.context().close();
+});
+
 test("a silence has the typed duration, and is created once", async () => {
   const { page, errors } = await world.open("/ui/c/prod-eu/alerts");
   await page.getByRole("button", { name: "New silence" }).click();
