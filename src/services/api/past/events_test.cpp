@@ -10,6 +10,7 @@
 #include "api/testing/answer.hpp"
 #include "api/testing/callers.hpp"
 #include "api/testing/views.hpp"
+#include "store/history/memory_history.hpp"
 
 namespace etcdmon::api {
 namespace {
@@ -88,7 +89,8 @@ struct EventsTest : testing::Test {
   NoonClock clock;
   ProdAndTest views;
   HttpRouter router{views};
-  store::HistoryStore log{nullptr, {}, Logger{}};
+  std::shared_ptr<store::HistoryBackend> stored = store::make_memory_history({});
+  store::HistoryStore log{stored, {}, Logger{}};
   std::vector<store::AuditEntry> audit;
   Events events{log,
                 [this](store::AuditQuery query) { return read_audit(audit, std::move(query)); },
@@ -149,8 +151,12 @@ TEST_F(EventsTest, PagesAreComplete) {
 
 TEST_F(EventsTest, AListOfBenchmarksHasTheirWholeResults) {
   const json result{{"seconds", std::string(100'000, 'x')}};
-  log.record(store::EventLogEntry{
-      .at = kLastEvent, .type = "benchmark_ended", .cluster = "prod", .detail = result.dump()});
+  const std::vector<store::EventLogEntry> ended{{.id = store::first_event_id(kLastEvent),
+                                                 .at = kLastEvent,
+                                                 .type = "benchmark_ended",
+                                                 .cluster = "prod",
+                                                 .detail = result.dump()}};
+  ASSERT_TRUE(stored->write_events(ended));
   EXPECT_EQ(json::parse(ask("?type=benchmark_ended&limit=20").body)["events"][0]["detail"], result);
 }
 
