@@ -91,7 +91,8 @@ TEST(Outage, WritesDoNotWorkDuringAnElection) {
       for (int second = 0; second < 8; ++second) {
         EXPECT_NE(cluster.assessment.service.writes, true) << second;
         EXPECT_GE(cluster.assessment.service.impact, model::Impact::kSlow) << second;
-        if (second == 4) cluster.follow({"b", "c"}, "", 6);
+        // Followers that still named it after two timeouts would prove that it is alive.
+        if ((second + 1) * 1s == timeout) cluster.follow({"b", "c"}, "", 6);
         cluster.run(1);
       }
       cluster.follow({"a", "b", "c"}, "b", 7);
