@@ -31,8 +31,14 @@ std::optional<WallTime> wall_time_in(const ClusterView& view, SteadyTime time) {
 // `value_of` returns the current value of a metric.
 model::ExceededLimits find_exceeded(std::span<const MetricLimit> limits, const auto& value_of) {
   model::ExceededLimits exceeded;
+  auto metric = model::Metric::kCount;
+  std::optional<double> value;
   for (const auto& limit : limits) {
-    const auto value = value_of(limit.metric);
+    // The limits of a rule are adjacent.
+    if (limit.metric != metric) {
+      metric = limit.metric;
+      value = value_of(metric);
+    }
     if (!value) continue;
     const auto whole = limit.share_of ? value_of(*limit.share_of) : std::optional(1.0);
     if (!whole || *value <= limit.above * *whole) continue;
