@@ -84,8 +84,8 @@ model::Advice recovery_advice(const std::string& cluster,
         "list", cluster);
   if (wait->reason == Wait::kApproval && plan != nullptr && !runs)
     return approve_repair(
-        "Approve the repair. It discards old revisions, defragments each member and disarms the "
-        "alarm.",
+        "Approve the repair. It discards old revisions and defragments members where that frees "
+        "space, and disarms the alarm.",
         *plan);
   auto text = fmt::format("The monitor's repair is waiting: {}.", wait->text);
   if (const auto fix = definition_of(wait->reason).fix; !fix.empty())
