@@ -193,12 +193,11 @@ TEST_F(ChosenLead, OfElectionsLosesItsCauseWhileTheAlertFires) {
   EXPECT_EQ(recorded_cause_of(firing("LeaderChanges")), "The disk of s2 is slow.");
   set_syncs("s2", 0.003);
   run(100s);
-  const auto before = firing("LeaderChanges");
   hold_elections(1, 20s);
   const auto alert = firing("LeaderChanges");
-  EXPECT_GT(alert.pending_since, before.pending_since);
+  EXPECT_THAT(alert.summary, HasSubstr("6 times"));
   EXPECT_EQ(alert.cause, nullptr);
-  EXPECT_EQ(recorded_cause_of(alert), "");
+  EXPECT_THAT(alert.next->text, StartsWith("The cause is not known."));
 }
 
 }  // namespace

@@ -7,7 +7,6 @@
 #include "alert/cause/diagnosis.hpp"
 #include "alert/engine.hpp"
 #include "alert/headline/problem.hpp"
-#include "alert/rules/leader_changes.hpp"
 
 namespace etcdmon::alert {
 
@@ -23,19 +22,14 @@ constexpr std::chrono::seconds kIdentifiedAfter{15};
 // Many faults raise the alerts of these kinds, so the next one may begin before they resolve.
 constexpr auto kOfManyFaults = kinds::kSlowRequests | kinds::kEarlySign | kinds::kPartition;
 
-// Whether its problem is over for now, so that another fault may be what brings it back. An alert
-// about elections counts them for much longer than they are a problem.
-bool is_paused(const Alert& alert, const RuleInput& input) {
-  const auto kind = ref_of(alert.rule, {}).kind;
-  if (kind == ProblemKind::kElections)
-    return unplanned_changes(input, input.seen.at.steady - kElectionsLast).empty();
-  return alert.evidence == model::Evidence::kEnding && kOfManyFaults.has(kind);
-}
-
-// An alert that fires keeps its cause while the diagnosis finds none. True: it has another one now.
+// An alert that fires keeps its cause while the diagnosis finds none, unless it counts elections:
+// the next one may have another cause. True: the cause has changed.
 bool renew_cause(Alert& alert, model::Diagnosis found) {
-  if (!found.is_known())
-    return alert.state == AlertState::kPending && std::exchange(alert.cause, nullptr) != nullptr;
+  if (!found.is_known()) {
+    const bool keeps_cause = alert.state != AlertState::kPending &&
+                             ref_of(alert.rule, {}).kind != ProblemKind::kElections;
+    return !keeps_cause && std::exchange(alert.cause, nullptr) != nullptr;
+  }
   if (alert.cause && alert.cause->key() == found.key() && alert.cause->certainty == found.certainty)
     return false;
   alert.cause = std::make_shared<const model::Diagnosis>(std::move(found));
@@ -71,7 +65,7 @@ void Engine::renew_problem(AlertRecord& record, RuleDiagnoses& diagnoses, bool h
   const auto now = input.seen.at;
   auto& alert = record.alert;
   auto& pause = record.paused_until;
-  if (is_paused(alert, input)) pause = now;
+  if (alert.evidence == kEnding && kOfManyFaults.has(ref_of(alert.rule, {}).kind)) pause = now;
   // After a restart, a rule may only lack its data.
   if (alert.evidence == kHidden || record.remembered) pause.reset();
   const bool is_due =
