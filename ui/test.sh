@@ -16,7 +16,8 @@ vitest() { timeout --kill-after=10 "$1" npx vitest run "${@:2}"; }
 timeout 300 npm run unit
 if [ -n "$gate" ]; then
   export NO_SCREENSHOTS=1
-  vitest 420 tests/gate tests/manual tests/search tests/ended tests/link tests/forms tests/oidc tests/stored_backups
+  vitest 600 tests/gate tests/manual tests/search tests/ended tests/link tests/forms tests/oidc tests/stored_backups \
+    tests/current
   exit
 fi
 # In a network namespace of their own, so that links between members can be cut.

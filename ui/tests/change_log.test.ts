@@ -57,12 +57,13 @@ test.each<[string, Partial<ChangeLog>]>([
   await page.context().close();
 });
 
-test("the backups of a monitor without a change log are listed", async () => {
+test("the backups of a monitor whose change log is off are listed", async () => {
   const { page, errors } = await open(PAGE, (page) =>
-    changeAnswers(page, PATH, () => ({ changes: undefined, point_in_time_commands: undefined })),
+    changeAnswers<Backups>(page, PATH, (answer) => ({ changes: { ...answer.changes, ...EMPTY, state: "off" } })),
   );
   await page.getByRole("cell", { name: "prod-eu-3h.db" }).waitFor();
-  expect(await page.getByText("Change log").count()).toBe(0);
+  await page.getByText("The change log is off").waitFor();
+  expect(await page.getByText("Point-in-time recovery").count()).toBe(0);
   expect(errors()).toEqual([]);
   await page.context().close();
 });

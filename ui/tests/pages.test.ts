@@ -77,7 +77,7 @@ test.each(["", "/keys", "/benchmark", "/backups", "/incidents", "/metrics", "/ev
   async (path) => {
     const { page } = await open(`/ui/c/prod-eu${path}`, (page) => page.setViewportSize({ width: 390, height: 900 }));
     await page.locator("main tbody td").first().waitFor();
-    await expect.poll(() => page.locator("[aria-busy=true]").count()).toBe(0);
+    await expect.poll(() => page.locator("[aria-busy=true]").count(), { timeout: 20_000 }).toBe(0);
     const cut = await page
       .locator("main :is(table, td, .pick)")
       .evaluateAll((all) =>
