@@ -104,9 +104,9 @@ FollowUp choose_follow_up(std::span<const openapi::ClusterStatus> clusters,
   const auto urgency = [&](const openapi::Incident& incident) {
     const auto cluster =
         std::ranges::find(clusters, incident.cluster, &openapi::ClusterStatus::cluster);
-    const bool is_of_worst =
-        cluster != clusters.end() && urgency_of_status(*cluster) == urgency_of_status(*worst);
-    return is_of_worst ? urgency_of_incident(incident) : 0;
+    const bool leads_worst = cluster != clusters.end() && cluster->incident_id == incident.id &&
+                             urgency_of_status(*cluster) == urgency_of_status(*worst);
+    return leads_worst ? urgency_of_incident(incident) : 0;
   };
   const auto incident = std::ranges::max_element(incidents, {}, urgency);
   if (incident != incidents.end() && urgency(*incident) > 0) {

@@ -21,8 +21,8 @@ std::string follow_up_text(const FollowUp& follow_up);
 /// " --server=URL": the flags among `given` that reach the monitor, without secrets.
 std::string flags_to_reach_monitor(const config::ParsedFlags& given);
 
-/// With a monitor: for the cluster in the worst state, and its most severe open incident if it has
-/// one. `flags`: from flags_to_reach_monitor().
+/// With a monitor: for the cluster in the worst state, and the incident that its status names.
+/// `flags`: from flags_to_reach_monitor().
 FollowUp choose_follow_up(std::span<const openapi::ClusterStatus> clusters,
                           std::span<const openapi::Incident> incidents, const std::string& flags);
 

@@ -7,16 +7,19 @@ namespace etcdmon::cli {
 namespace {
 
 TEST(FollowUp, WithAMonitorIsForTheWorstCluster) {
-  const auto cluster = [](const char* name, const char* state, const char* tone) {
-    return openapi::read<openapi::ClusterStatus>(
-        nlohmann::json{{"cluster", name}, {"state", state}, {"headline", {{"tone", tone}}}});
+  const auto cluster = [](const char* name, const char* state, const char* tone,
+                          const char* lead = "1") {
+    return openapi::read<openapi::ClusterStatus>(nlohmann::json{{"cluster", name},
+                                                                {"state", state},
+                                                                {"headline", {{"tone", tone}}},
+                                                                {"incident_id", lead}});
   };
   const auto incident = [](const char* id, const char* name, const char* severity) {
     return openapi::read<openapi::Incident>(
         nlohmann::json{{"id", id}, {"cluster", name}, {"severity", severity}});
   };
   const auto good = cluster("a", "healthy", "ok");
-  const auto lost = cluster("b c", "unhealthy", "critical");
+  const auto lost = cluster("b c", "unhealthy", "critical", "2");
   const struct {
     std::vector<openapi::ClusterStatus> clusters;
     std::vector<openapi::Incident> incidents;
@@ -31,6 +34,9 @@ TEST(FollowUp, WithAMonitorIsForTheWorstCluster) {
       {{good, lost}, {incident("1", "a", "warning")}, "explain --cluster='b c'"},
       {{good, lost},
        {incident("1", "b c", "warning"), incident("2", "b c", "critical")},
+       "incident show 2"},
+      {{lost},
+       {incident("1", "b c", "critical"), incident("2", "b c", "critical")},
        "incident show 2"}};
   for (const auto& [clusters, incidents, command] : table)
     EXPECT_EQ(choose_follow_up(clusters, incidents, " --x").command,
