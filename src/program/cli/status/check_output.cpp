@@ -143,7 +143,7 @@ model::Headline headline_of_check(const CheckResult& result) {
 }
 
 json headline_json(const model::Headline& headline) {
-  api::JsonWriter out;
+  JsonWriter out;
   out.begin_object();
   api::rest::write_headline(out, headline);
   return json::parse(out.end_object().text())["headline"];

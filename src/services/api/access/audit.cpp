@@ -5,9 +5,9 @@
 
 #include <fmt/format.h>
 
-#include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
 #include "api/rest/common.hpp"
+#include "base/json_writer.hpp"
 
 namespace etcdmon::api {
 

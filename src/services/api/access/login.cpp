@@ -6,10 +6,10 @@
 #include <fmt/format.h>
 
 #include "api/http/html_page.hpp"
-#include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
 #include "api/http/request_origin.hpp"
 #include "base/html_text.hpp"
+#include "base/json_writer.hpp"
 #include "net/percent_encoding.hpp"
 
 namespace etcdmon::api {

@@ -15,9 +15,9 @@
 #include "alert/routing/silence.hpp"
 #include "alert/rules/about_monitor.hpp"
 #include "api/alertmanager/requests.hpp"
-#include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
 #include "api/http/time_slice.hpp"
+#include "base/json_writer.hpp"
 #include "notify/text.hpp"
 
 namespace etcdmon::api::alertmanager {

@@ -6,7 +6,7 @@
 #include "alert/routing/notification_router.hpp"
 #include "alert/routing/route_preview.hpp"
 #include "api/http/http_router.hpp"
-#include "api/http/json_writer.hpp"
+#include "base/json_writer.hpp"
 
 namespace etcdmon::api {
 

@@ -8,10 +8,10 @@
 
 #include "alert/routing/notification_router.hpp"
 #include "api/http/http_router.hpp"
-#include "api/http/json_writer.hpp"
 #include "api/view_source.hpp"
 #include "async/task.hpp"
 #include "base/clock.hpp"
+#include "base/json_writer.hpp"
 #include "base/result.hpp"
 #include "interfaces/alert_service.hpp"
 #include "notify/delivery_worker.hpp"

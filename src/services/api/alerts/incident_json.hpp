@@ -10,8 +10,8 @@
 
 #include "alert/headline/incident_summary.hpp"
 #include "alert/routing/notification_router.hpp"
-#include "api/http/json_writer.hpp"
 #include "api/view_source.hpp"
+#include "base/json_writer.hpp"
 #include "insight/incident/charts.hpp"
 #include "insight/incident/facts.hpp"
 #include "model/headline.hpp"

@@ -4,8 +4,8 @@
 
 #include "alert/metric_limits.hpp"
 #include "api/alerts/rules.hpp"
-#include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
+#include "base/json_writer.hpp"
 
 namespace etcdmon::api {
 

@@ -5,10 +5,10 @@
 
 #include "alert/user_rule.hpp"
 #include "api/http/cluster_parameter.hpp"
-#include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
 #include "api/rest/alerts.hpp"
 #include "api/rest/common.hpp"
+#include "base/json_writer.hpp"
 
 namespace etcdmon::api {
 

@@ -13,9 +13,9 @@
 #include "api/alerts/silence_clusters.hpp"
 #include "api/alerts/silence_preview.hpp"
 #include "api/detail/json_body.hpp"
-#include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
 #include "api/rest/common.hpp"
+#include "base/json_writer.hpp"
 #include "config/suggest.hpp"
 
 namespace etcdmon::api {

@@ -7,9 +7,9 @@
 #include <nlohmann/json.hpp>
 
 #include "api/http/cluster_parameter.hpp"
-#include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
 #include "base/json_check.hpp"
+#include "base/json_writer.hpp"
 #include "bench/options.hpp"
 #include "bench/report/targets.hpp"
 #include "benchmarks/comparison.hpp"

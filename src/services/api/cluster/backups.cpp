@@ -1,9 +1,9 @@
 #include "api/cluster/backups.hpp"
 
 #include "api/detail/json_body.hpp"
-#include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
 #include "api/rest/common.hpp"
+#include "base/json_writer.hpp"
 
 namespace etcdmon::api {
 

@@ -1,7 +1,7 @@
 #include "api/cluster/deletions.hpp"
 
-#include "api/http/json_writer.hpp"
 #include "api/rest/common.hpp"
+#include "base/json_writer.hpp"
 
 namespace etcdmon::api {
 

@@ -3,8 +3,8 @@
 #include <chrono>
 #include <utility>
 
-#include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
+#include "base/json_writer.hpp"
 #include "base/key_prefix.hpp"
 
 namespace etcdmon::api {

@@ -9,12 +9,12 @@
 #include <fmt/format.h>
 
 #include "api/http/cluster_parameter.hpp"
-#include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
 #include "base/base64.hpp"
 #include "base/ids.hpp"
 #include "base/integer_text.hpp"
 #include "base/json_text.hpp"
+#include "base/json_writer.hpp"
 #include "base/key_prefix.hpp"
 #include "etcd/redact.hpp"
 #include "model/etcd_release.hpp"

@@ -7,8 +7,8 @@
 #include <fmt/ranges.h>
 
 #include "api/detail/json_body.hpp"
-#include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
+#include "base/json_writer.hpp"
 
 namespace etcdmon::api {
 

@@ -3,9 +3,9 @@
 #include <string>
 #include <vector>
 
-#include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
 #include "api/rest/common.hpp"
+#include "base/json_writer.hpp"
 #include "os/machine.hpp"
 
 namespace etcdmon::api {

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "api/http/json_writer.hpp"
+#include "base/json_writer.hpp"
 
 namespace etcdmon::api {
 

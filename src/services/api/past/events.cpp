@@ -8,9 +8,9 @@
 #include <fmt/ranges.h>
 
 #include "api/http/cluster_parameter.hpp"
-#include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
 #include "api/rest/common.hpp"
+#include "base/json_writer.hpp"
 #include "config/suggest.hpp"
 #include "insight/distinct_events.hpp"
 #include "insight/recorded_problems.hpp"

@@ -10,11 +10,11 @@
 #include "alert/advice/clients.hpp"
 #include "alert/headline/headline.hpp"
 #include "alert/headline/recorded_order.hpp"
-#include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
 #include "api/rest/common.hpp"
 #include "api/rest/pages.hpp"
 #include "auth/oidc_login.hpp"
+#include "base/json_writer.hpp"
 #include "base/moment.hpp"
 #include "net/percent_encoding.hpp"
 

@@ -1,8 +1,8 @@
 #include "api/past/objectives.hpp"
 
 #include "api/http/cluster_parameter.hpp"
-#include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
+#include "base/json_writer.hpp"
 
 namespace etcdmon::api {
 

@@ -4,8 +4,8 @@
 
 #include <fmt/format.h>
 
-#include "api/http/json_writer.hpp"
 #include "api/push/formats.hpp"
+#include "base/json_writer.hpp"
 
 namespace etcdmon::api {
 

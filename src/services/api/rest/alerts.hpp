@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "alert/rule.hpp"
-#include "api/http/json_writer.hpp"
+#include "base/json_writer.hpp"
 #include "model/cluster_view.hpp"
 #include "model/conclusion.hpp"
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "api/http/json_writer.hpp"
 #include "api/rest/pages.hpp"
+#include "base/json_writer.hpp"
 
 namespace etcdmon::api::rest {
 

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "api/http/json_writer.hpp"
+#include "base/json_writer.hpp"
 #include "model/cluster_view.hpp"
 #include "model/headline.hpp"
 

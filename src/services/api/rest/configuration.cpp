@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
+#include "base/json_writer.hpp"
 
 namespace etcdmon::api {
 

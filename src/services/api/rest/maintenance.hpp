@@ -1,7 +1,7 @@
 // api/rest/maintenance.hpp: planned work as JSON.
 #pragma once
 
-#include "api/http/json_writer.hpp"
+#include "base/json_writer.hpp"
 #include "model/cluster_view.hpp"
 #include "model/maintenance.hpp"
 

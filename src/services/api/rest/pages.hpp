@@ -4,8 +4,8 @@
 #include <span>
 #include <string>
 
-#include "api/http/json_writer.hpp"
 #include "api/view_source.hpp"
+#include "base/json_writer.hpp"
 #include "model/cluster_view.hpp"
 
 namespace etcdmon::api::rest {

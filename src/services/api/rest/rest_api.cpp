@@ -11,7 +11,6 @@
 #include "alert/advice/own_command.hpp"
 #include "alert/runbooks.hpp"
 #include "api/http/caller.hpp"
-#include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
 #include "api/http/time_slice.hpp"
 #include "api/metrics/process_stats.hpp"
@@ -19,6 +18,7 @@
 #include "api/openapi.hpp"
 #include "api/rest/pages.hpp"
 #include "api/rest/public_fields.hpp"
+#include "base/json_writer.hpp"
 #include "distribution/distribution.hpp"
 #include "net/http_server_message.hpp"
 

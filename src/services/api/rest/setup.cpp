@@ -5,8 +5,8 @@
 #include <fmt/format.h>
 
 #include "api/detail/json_body.hpp"
-#include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
+#include "base/json_writer.hpp"
 
 namespace etcdmon::api {
 

@@ -10,10 +10,10 @@
 #include "alert/rules/about_monitor.hpp"
 #include "api/http/cluster_parameter.hpp"
 #include "api/http/gzip.hpp"
-#include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
 #include "api/rest/common.hpp"
 #include "api/rest/pages.hpp"
+#include "base/json_writer.hpp"
 
 namespace etcdmon::api {
 

@@ -4,10 +4,10 @@
 
 #include <fmt/format.h>
 
-#include "api/http/json_writer.hpp"
 #include "api/rest/alerts.hpp"
 #include "api/rest/common.hpp"
 #include "api/rest/pages.hpp"
+#include "base/json_writer.hpp"
 
 namespace etcdmon::api {
 
