@@ -77,8 +77,7 @@ struct InitOptions : PrintOptions {
   TextFlag privileged_password_file{*this,
                                     {"privileged-password-file", "file",
                                      "File that contains the password of --privileged-user."}};
-  Switch force{*this, "force",
-               "Replace the whole file if it exists, and write it even if the test fails."};
+  Switch force{*this, "force", "Replace the whole file, and write it even if the test fails."};
   std::list<ChannelFlag> channels;
 
   InitOptions() {

@@ -64,8 +64,7 @@ struct CheckHealthOptions : CheckOptions {
 
   AllFlag all{*this, "every finding and its evidence"};
   Switch quiet{*this, "quiet",
-               "Print the result only if the exit code is not 0, so that cron sends mail only "
-               "about problems."};
+               "Print the result only if the exit code is not 0, for example in cron jobs."};
   DownFlag down{*this};
   // Only for the help: with this flag, check_through_monitor() runs.
   TextFlag server{*this,
