@@ -146,7 +146,8 @@ class Repairs(RepairCase):
         add(2000, 200)
         self.assertIn("NOSPACE", self.cluster.ctl("alarm", "list"))
         checked = subprocess.run([MONITOR, "check", f"--endpoints={self.cluster.urls}"], capture_output=True, text=True, timeout=60)
-        self.assertIn("Next: /registry/events/payments/ has about 2", checked.stdout)
+        self.assertRegex(" ".join(checked.stdout.split()),
+                         "/registry/events/payments/ has about 2.* Next: .*would free little space: delete unneeded keys under /registry/events/payments/")
         self.start_repairing({"mode": "auto", "only_monitor": True})
         self.wait("the reason", lambda: "live keys do not fit" in (self.repairs()["clusters"][0]["waiting_for"] or ""))
         self.assertEqual([step for each in self.repairs()["repairs"] for step in each["steps"]], [])
