@@ -81,8 +81,10 @@ def check_unused(root: Path, layers_file: Path, layers: Dict[str, LayerLine]) ->
     return findings
 
 
-def may_decide(module: Optional[str], path: Path) -> bool:
-    """A header that other modules may include would pass the functions on."""
+def may_decide(module: Optional[str], path: Path, target: str) -> bool:
+    """A header that other modules may include would pass the functions on. Incidents and messages come after the evaluation, and only share its order."""
+    if module == "alert" and path.parts[3] in ("incident", "routing") and not path.name.endswith("_test.cpp"):
+        return path.suffix == ".cpp" and target.startswith("alert/headline/")
     is_private = path.suffix == ".cpp" or "testing" in path.parts or DECIDES.match("/".join(path.parts[2:])) is not None
     return module in ("alert", "evaluation") and is_private
 
@@ -112,7 +114,7 @@ def check_file(root: Path, path: Path, layers: Dict[str, LayerLine]) -> List[Fin
             continue
         if module and to[0] != module and "*" not in allowed and to[0] not in allowed:
             findings.append(Finding(path, number, "layer", f"{module} must not include {to[0]} ({target})"))
-        if DECIDES.match(target) and not may_decide(module, path.relative_to(root)):
+        if DECIDES.match(target) and not may_decide(module, path.relative_to(root), target):
             findings.append(Finding(path, number, "evaluation", f"{target} is private to the evaluation: read ClusterView::conclusion"))
         if "detail" in to[1:-1] and to[0] != module:
             findings.append(Finding(path, number, "detail", f"{target} is private to {to[0]}"))
