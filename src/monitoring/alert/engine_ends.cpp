@@ -177,7 +177,8 @@ void Engine::resolve_missing(Slot& slot, Now now, const RuleInput& input, Events
   std::vector<std::string> ended;
   std::erase_if(slot.records, [&](AlertRecord* record) {
     auto& alert = record->alert;
-    if (record->last_found == now.steady) {
+    // A doubt also moves `last_found`, and one observation may be evaluated twice.
+    if (record->last_found == now.steady && record->held_since[0] != AlertRecord::kNotHeld) {
       // Values that cover minutes may exceed the limit although the last minute did not.
       alert.evidence = record->last_true < now.steady ? Evidence::kEnding : Evidence::kFound;
       if (alert.evidence == Evidence::kEnding) note_cleared(*record, now);
