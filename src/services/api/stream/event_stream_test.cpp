@@ -173,6 +173,26 @@ TEST_F(EventStreamTest, SendsOnlyTheRequestedTypes) {
   EXPECT_EQ(ask("?cluster=dev").status, 404);
 }
 
+TEST_F(EventStreamTest, SendsAFiringAlertWithTheIncidentThatItHasJoined) {
+  const auto sink = follow("?types=alert");
+  received(*sink);
+  model::AlertEvent event;
+  event.alert.id = "0a";
+  event.alert.cluster = "prod";
+  event.alert.state = model::AlertState::kFiring;
+  auto joined = event.alert;
+  joined.incident = "0b-1";
+  auto view = test::example_view();
+  view.alerts = std::vector{std::make_shared<const model::Alert>(),
+                            std::make_shared<const model::Alert>(std::move(joined))};
+  views.newest[0] = test::shared(std::move(view));
+  stream.publish(event);
+  EXPECT_THAT(received(*sink), HasSubstr(R"("incident_id":"0b-1")"));
+  event.alert.id = "0c";
+  stream.publish(event);
+  EXPECT_THAT(received(*sink), HasSubstr(R"("incident_id":null)"));
+}
+
 TEST_F(EventStreamTest, ResumesWithMissedMessages) {
   const auto first = follow();
   const auto seen = last_id(received(*first));
