@@ -86,6 +86,14 @@ std::optional<alert::Acknowledgement> acknowledgement_of(const Incident& inciden
   return newest;
 }
 
+// A problem that has returned is dated from its first occurrence, as it will be once the incident
+// has ended. The time without writes also includes every occurrence.
+std::optional<WallTime> first_start_of(const alert::Problem& problem, const Incident& incident) {
+  const auto& effect = incident.effect;
+  if (effect.rule.empty() || problem.rule != effect.rule) return problem.since;
+  return std::min(effect.since, problem.since.value_or(effect.since));
+}
+
 std::string_view incident_of(const model::AlertPtr& alert) {
   return alert->incident;
 }
@@ -147,7 +155,7 @@ void write_incident(JsonWriter& out, const Incident& incident,
   out.member("key", incident.key).member("cause", incident.cause).member("title", incident.title);
   out.member("severity", name_of(incident.severity));
   rest::write_headline(out, summary.headline);
-  rest::write_time(out, "problem_began_at", summary.problem.since);
+  rest::write_time(out, "problem_began_at", first_start_of(summary.problem, incident));
   rest::write_time(out, "problem_ended_at", summary.problem.until);
   out.member("has_active_problem", summary.has_active_problem);
   out.member("is_end_unobserved", incident.is_end_unobserved || summary.problem.is_end_unobserved);

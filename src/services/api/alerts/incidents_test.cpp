@@ -225,6 +225,27 @@ TEST_F(IncidentsTest, AreDatedByTheProblemOfTheirHeadline) {
   EXPECT_EQ(shown["has_active_problem"], false);
 }
 
+TEST_F(IncidentsTest, KeepTheirStartWhenTheirProblemReturns) {
+  using namespace std::chrono_literals;
+  auto incident = service.slow_disk;
+  const auto began = incident.started_at;
+  incident.ended_at.reset();
+  incident.effect = {.rule = "QuorumLost", .since = began};
+  service.alerts.restore({.incidents = {{.incident = incident}}}, clock.now());
+  auto returned = alert::RouterScene::alert("QuorumLost", "", model::Severity::kCritical);
+  returned.state = model::AlertState::kFiring;
+  returned.pending_since = began + 4min;
+  returned.incident = incident.id;
+  model::ClusterView view;
+  view.assessment.at = clock.now();
+  view.alerts = std::vector{std::make_shared<const model::Alert>(std::move(returned))};
+  views.newest[1] = test::shared(std::move(view));
+  auto list = json::parse(ask("GET", "/api/v1/incidents?cluster=test").bytes());
+  auto& shown = list["incidents"][0];
+  EXPECT_THAT(shown["problem_began_at"].get<std::string>(), HasSubstr("T06:53:20"));
+  EXPECT_THAT(shown["headline"]["since"].get<std::string>(), HasSubstr("T06:57:20"));
+}
+
 TEST_F(IncidentsTest, AreRankedWhileTheyAreOpen) {
   auto outage = service.slow_disk;
   outage.id = "0d-1";
