@@ -107,6 +107,26 @@ TEST(IncidentCause, IsTheRecordOfItsProblem) {
   EXPECT_EQ(recorded_cause_of(incident, repaired).value().since, kOutageBegan);
 }
 
+TEST(IncidentCause, NamesAllLostMembersAfterTheQuorumHasReturned) {
+  std::vector records{record_of(CauseKind::kMemberDown, Certainty::kLikely, 0s),
+                      record_of(CauseKind::kMemberDown, Certainty::kCertain, 2s, 3min)};
+  records[0].diagnosis.members = {"m3"};
+  records[1].diagnosis.members = {"m2", "m3"};
+  auto incident = diagnosed_outage();
+  const auto members = [&] {
+    return recorded_cause_of(incident, records).value_or(RecordedCause{}).diagnosis.members;
+  };
+  incident.outages = model::Outages{.ongoing_since = kOutageBegan};
+  EXPECT_THAT(members(), ElementsAre("m3")) << "m2 is back, but the quorum is not";
+  incident.outages = model::Outages{.ended = {{kOutageBegan, kOutageBegan + 3min}}};
+  EXPECT_THAT(members(), ElementsAre("m2", "m3")) << "the alert waits to resolve";
+  incident.effect.until = kOutageBegan + 3min;
+  records[0].until = kOutageBegan + 201s;
+  EXPECT_THAT(members(), ElementsAre("m2", "m3"));
+  records[1].since = kOutageBegan + 2min;
+  EXPECT_THAT(members(), ElementsAre("m3")) << "the quorum was lost long before m2 stopped";
+}
+
 TEST(IncidentCause, StaysIfTheEventLogHasLostIt) {
   auto incident = diagnosed_outage();
   incident.analysis.emplace().cause = record_of(CauseKind::kDisk, Certainty::kLikely, 0s).diagnosis;

@@ -26,6 +26,30 @@ std::optional<RecordedCause> stored_record(const model::Incident& incident,
                        .severity = incident.severity};
 }
 
+// Each lost member also has a record of its own. That one is older than the record of all of them,
+// and is diagnosed for the lost quorum too in the moment between the first return and the election.
+const RecordedCause* record_of_all_lost_members(const RecordedCause* found,
+                                                const alert::ProblemRef& outage,
+                                                std::span<const RecordedCause> records) {
+  const auto& one = found->diagnosis;
+  if (one.kind != CauseKind::kMemberDown || one.members.size() != 1) return found;
+  const auto all = std::ranges::find_if(records, [&](const RecordedCause& each) {
+    const auto& members = each.diagnosis.members;
+    return each.diagnosis.kind == CauseKind::kMemberDown && members.size() > 1 &&
+           std::ranges::count(members, one.members.front()) > 0 &&
+           std::ranges::count(each.alerts, outage.alert) > 0 &&
+           each.since <= outage.since + alert::kCorrectedWithin;
+  });
+  return all == records.end() ? found : &*all;
+}
+
+// Writes work again some seconds before the alert resolves.
+bool has_regained_quorum(const model::Incident& incident, const alert::ProblemRef& problem) {
+  const auto& outages = incident.outages;
+  return problem.kind == alert::ProblemKind::kNoQuorum &&
+         (problem.until || (outages && !outages->ended.empty() && !outages->ongoing_since));
+}
+
 }  // namespace
 
 std::optional<RecordedCause> recorded_cause_of(const model::Incident& incident,
@@ -54,7 +78,9 @@ std::optional<RecordedCause> recorded_cause_of(const model::Incident& incident,
     related.push_back(*stored);
     related.back().until = stored->until.value_or(std::max(stored->since, effect.since));
   }
-  const auto* const found = alert::cause_of(asked, related);
+  const auto* found = alert::cause_of(asked, related);
+  if (found != nullptr && has_regained_quorum(incident, asked))
+    found = record_of_all_lost_members(found, asked, related);
   if (found == nullptr || (is_lost && found == &related.back())) return stored;
   auto best = *found;
   // A cause that has returned has not ended.
