@@ -9,7 +9,10 @@
 #include <gtest/gtest.h>
 
 #include "alert/testing/concluded.hpp"
+#include "async/testing/run.hpp"
+#include "interfaces/testing/fake_views.hpp"
 #include "model/testing/states.hpp"
+#include "prefixes/key_counter.hpp"
 
 namespace etcdmon::prefixes {
 namespace {
@@ -142,6 +145,51 @@ TEST(CountedMember, StaysTheSameDuringACount) {
   EXPECT_THAT(choose_counted_member(view, kJudgedAt, MemberId{1}).obstacle,
               testing::HasSubstr("no longer a follower"))
       << "it became the leader";
+}
+
+struct NoConnections final : interfaces::ConnectionSource {
+  Result<etcd::ClusterConnectionOptions> connection_options(
+      const std::string& /*cluster*/) const override {
+    return Error{ErrorCode::kUnavailable, "the members are not known yet"};
+  }
+};
+
+TEST(KeyCounter, ReportsTheCurrentObstacleBetweenItsAttempts) {
+  Loop loop;
+  const KeyUsageSettings settings;
+  auto healthy = idle_cluster();
+  // The counter reads the real clock, and this view must not become too old.
+  healthy.assessment.at.steady = std::chrono::steady_clock::now() + 24h;
+  interfaces::test::FakeViews views;
+  views.set("prod", std::make_shared<const ClusterView>(healthy));
+  const NoConnections connections;
+  net::Resolver resolver(loop.get_executor());
+  const auto state = store::StateStore::open({.path = ":memory:"}).value();
+  store::StateWriter writer(loop.get_executor(), *state, {}, Logger{});
+  std::string work;
+  KeyCounter counter({.executor = loop.get_executor(),
+                      .settings = settings,
+                      .views = views,
+                      .connections = connections,
+                      .resolver = resolver,
+                      .store = *state,
+                      .writer = writer,
+                      .work_in_progress = [&work](const std::string&) { return work; },
+                      .on_findings = {},
+                      .logger = Logger{}});
+  EXPECT_TRUE(counter.reload());
+  EXPECT_TRUE(counter.request_count("prod"));
+  work = "a repair is running";
+  loop.poll();
+  EXPECT_EQ(counter.key_usage("prod").problem, "a repair is running");
+  work.clear();
+  auto leaderless = healthy;
+  leaderless.assessment.leader.leader.reset();
+  views.newest[0] = std::make_shared<const ClusterView>(std::move(leaderless));
+  EXPECT_THAT(counter.key_usage("prod").problem, testing::HasSubstr("no leader"));
+  views.newest[0] = std::make_shared<const ClusterView>(healthy);
+  EXPECT_EQ(counter.key_usage("prod").problem, "");
+  async::test::run(loop, counter.stop());
 }
 
 }  // namespace

@@ -77,6 +77,7 @@ struct KeyCounter::Cluster {
   CountSchedule schedule{};
   async::Event rescheduled{};
   std::string problem{};            ///< why no keys are read although a count is due
+  bool is_obstructed = false;       ///< `problem` is an obstacle, which may end before the retry
   std::optional<KeyCount> count{};  ///< unfinished
   SteadyTime count_saved{};
   SteadyTime count_logged{};
@@ -182,6 +183,7 @@ Task<> KeyCounter::run(Cluster& cluster) {
 }
 
 Task<> KeyCounter::measure(Cluster& cluster) {
+  cluster.is_obstructed = false;
   if (places_.available() == 0) cluster.problem = "waiting for the key count of another cluster";
   const auto place = co_await places_.acquire(Deadline::max());
   const auto member = choose_member(cluster);
@@ -216,6 +218,7 @@ void KeyCounter::postpone(Cluster& cluster, const Error& why) const {
     parts_.logger.info(cluster.count ? "the key count is paused" : "the keys cannot be counted now",
                        {{"cluster", cluster.name}, {"why", problem}});
   cluster.problem = std::move(problem);
+  cluster.is_obstructed = is_obstacle;
   save_count(cluster);
 }
 
@@ -317,6 +320,8 @@ KeyUsage KeyCounter::key_usage(std::string_view name) const {
                  .problem = next ? cluster.problem : "disabled: key_usage.interval is 0",
                  .outdated = cluster.schedule.why_outdated(SystemClock{}.now().wall,
                                                            parts_.settings.interval)};
+  if (next && cluster.is_obstructed && !cluster.problem.empty())
+    usage.problem = choose_member(cluster).obstacle;
   if (next && cluster.count)
     usage.progress = CountProgress{.begun = cluster.count->begun,
                                    .keys = cluster.count->counter.counts().total.keys,
