@@ -14,7 +14,7 @@ import { useIncident } from "./data/incidents";
 import { useMaintenance } from "./data/maintenance";
 import { loginAddress, useConnection } from "./data/page";
 import { isVisitor } from "./data/rights";
-import { followVisibility } from "./data/stream";
+import { followChanges } from "./data/stream";
 import type { ClusterSummary } from "./data/types";
 import { AlertScreen } from "./screens/alert";
 import { Alerts } from "./screens/alerts";
@@ -120,7 +120,7 @@ function useChosenCluster(view: View, shown: string | null, clusters: readonly C
 }
 
 function Dashboard({ view }: { view: View }) {
-  useEffect(followVisibility, []);
+  useEffect(followChanges, []);
   const clusters = useClusters();
   const { live } = useConnection();
   const story = useAlertStory(view.page === "alerts" && view.cluster === null ? view.id : null);

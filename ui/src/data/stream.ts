@@ -1,15 +1,18 @@
-// The event stream: it reports changes at once, and it is the only list of the alerts of all clusters.
+// The event stream: it reports changes at once, and lists the alerts of all clusters. A tab without one polls.
 import { useSyncExternalStore } from "react";
 import { serverClock } from "./clock";
 import { updateClusters } from "./cluster";
 import { resources } from "./page";
 import { LATE, type Resource } from "./resources";
 import { onMonitor } from "./root";
-import type { Alert, ClusterSummary } from "./types";
+import { type Claim, StreamTurn } from "./tabs";
+import type { Alert, Alerts, ClusterSummary } from "./types";
 
 const REOPEN_AFTER = 10_000;
 const BATCH = 50;
 const FIRST_CONTENT = 1500;
+const ALL_ALERTS = "/api/v1/alerts";
+const POLLED = { every: 4000 } as const;
 
 /** The alerts are as they were at `at`, by the clock of the server. */
 export class Interruption extends Error {
@@ -46,6 +49,12 @@ export class AlertBook {
     this.changed = true;
   }
 
+  /** The whole state, from a request instead of the stream. */
+  replace(alerts: readonly Alert[]): void {
+    this.incoming = alerts.map((alert) => ({ what: alert.state, alert }));
+    this.ready(false);
+  }
+
   failed(problem: Error): void {
     this.resource = { data: this.all().data, problem };
   }
@@ -66,6 +75,8 @@ export class AlertBook {
 
 const book = new AlertBook();
 const listeners = new Set<() => void>();
+let mode: "stream" | "poll" | "hidden" | undefined;
+let stopPolling: (() => void) | undefined;
 let source: EventSource | undefined;
 let reopen: ReturnType<typeof setTimeout> | undefined;
 let failing: ReturnType<typeof setTimeout> | undefined;
@@ -140,35 +151,73 @@ function close(): void {
 /** Requests all that the screen shows again, now. */
 export function tryAgain(): void {
   resources.refresh();
-  if (book.all().problem) open();
+  if (mode === "stream" && book.all().problem) open();
 }
 
 /** Thousands of alerts must not delay the first content of the page. */
 function openAfterContent(): void {
   reopen = setTimeout(open, FIRST_CONTENT);
   resources.onFirstAnswer = () => {
-    if (source || document.hidden) return;
+    if (source || mode !== "stream") return;
     clearTimeout(reopen);
     reopen = setTimeout(open, BATCH);
   };
 }
 
-/** A browser allows six connections to a server, so pages in the background do without the stream. */
-export function followVisibility(): () => void {
-  const follow = () => {
-    resources.setHidden(document.hidden);
-    if (document.hidden) {
-      close();
-      clearTimeout(failing);
-      failing = undefined;
-    } else open();
+function poll(): void {
+  const show = () => {
+    const { data, problem } = resources.get(ALL_ALERTS) as Resource<Alerts>;
+    if (problem) book.failed(problem);
+    else if (data) book.replace(data.alerts);
+    notify();
   };
-  document.addEventListener("visibilitychange", follow);
-  resources.setHidden(document.hidden);
-  if (!document.hidden) openAfterContent();
+  resources.setStreamed(false);
+  stopPolling = resources.subscribe(ALL_ALERTS, POLLED, show);
+  // The last answer may be kept, and an equal one is not reported.
+  show();
+}
+
+function setMode(next: typeof mode): void {
+  if (next === mode) return;
+  const isFirst = mode === undefined;
+  mode = next;
+  close();
+  clearTimeout(failing);
+  failing = undefined;
+  stopPolling?.();
+  stopPolling = undefined;
+  if (mode === "poll") poll();
+  if (mode === "stream") (isFirst ? openAfterContent : open)();
+}
+
+/** Keeps the page up to date: with the stream if it is this tab's turn, and otherwise by polling. */
+export function followChanges(): () => void {
+  // Unlike navigator.locks, it also works over plain HTTP.
+  const tabs = new BroadcastChannel("etcd-monitor:stream");
+  const turn = new StreamTurn((claim) => tabs.postMessage(claim));
+  const follow = () => setMode(document.hidden ? "hidden" : turn.isMine ? "stream" : "poll");
+  const claim = () => {
+    turn.want(!document.hidden);
+    follow();
+  };
+  const followVisibility = () => {
+    resources.setHidden(document.hidden);
+    claim();
+  };
+  tabs.onmessage = ({ data }: MessageEvent<Claim>) => {
+    turn.hear(data);
+    follow();
+  };
+  // Closing a tab also hides it.
+  document.addEventListener("visibilitychange", followVisibility);
+  addEventListener("focus", claim);
+  followVisibility();
   return () => {
-    document.removeEventListener("visibilitychange", follow);
-    close();
+    document.removeEventListener("visibilitychange", followVisibility);
+    removeEventListener("focus", claim);
+    turn.want(false);
+    tabs.close();
+    setMode(undefined);
   };
 }
 
