@@ -264,6 +264,7 @@ function summary(each) {
     version_max: "3.6.12",
     verdicts: found.length,
     alerts_firing: found.length,
+    open_incidents: { count: Math.min(1, found.length), worst: found[0]?.severity ?? null },
     failures_tolerated: unknown ? null : each.kind === "split" ? 0 : Math.max(0, up(each) - quorum(each)),
     partition: each.kind === "split" ? "split" : "none",
     worst: found[0]?.summary ?? null,

@@ -1,10 +1,12 @@
 // The number of open incidents, in the colour of the worst.
+import { useClusters } from "../data/cluster";
 import type { Alert } from "../data/types";
 import { countIncidents } from "../judge/incidents";
 import { count } from "../text/units";
 
 /** `alerts`: those that fire; undefined if they are not known yet. */
 export function IncidentCount({ alerts, isOld }: { alerts: readonly Alert[] | undefined; isOld: boolean }) {
+  const clusters = useClusters().data?.clusters ?? [];
   if (isOld) {
     return (
       <span className="count unknown" title="The incidents could not be loaded">
@@ -12,7 +14,7 @@ export function IncidentCount({ alerts, isOld }: { alerts: readonly Alert[] | un
       </span>
     );
   }
-  const number = countIncidents(alerts ?? []);
+  const number = countIncidents(alerts ?? [], clusters);
   if (number === 0) return null;
   const isCritical = alerts?.some((alert) => alert.severity === "critical");
   return (

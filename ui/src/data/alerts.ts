@@ -56,8 +56,9 @@ export function useListedAlerts(cluster: string | null): Resource<readonly Alert
     const details = new Map(listed.map((alert) => [alert.id, alert]));
     const merge = (alert: Alert) => {
       const detail = details.get(alert.id);
-      // The stream does not say when the problem of an alert ends.
-      return detail?.problem_ended_at ? detail : { ...detail, ...alert };
+      // The stream does not say when the problem of an alert ends, or when the alert joins another incident.
+      if (detail?.problem_ended_at) return detail;
+      return { ...detail, ...alert, incident_id: detail?.incident_id ?? alert.incident_id };
     };
     return { data: all.data?.map(merge), problem: all.problem };
   }, [cluster, own, all, listed]);

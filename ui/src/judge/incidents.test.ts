@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { Alert, Incident } from "../data/types";
-import { openIncidents, peopleByCluster } from "./incidents";
+import type { Alert, ClusterSummary, Incident } from "../data/types";
+import { countIncidents, openIncidents, peopleByCluster } from "./incidents";
 import { alertOf } from "./testing";
 
 const down = alertOf({ id: "down", rule: "MemberUnreachable", incident_id: "1", rank: 0 });
@@ -28,4 +28,12 @@ test("someone works on a cluster if all of its active incidents are acknowledged
     ({ cluster, acknowledgement: by && { by }, has_active_problem: isActive }) as Incident;
   const people = peopleByCluster([of("a", "ann"), of("a", null, false), of("b", "ben"), of("b", null)]);
   expect([...people]).toEqual([["a", "ann"]]);
+});
+
+test("the number of incidents does not depend on the incident that an alert had when it fired", () => {
+  const clusters = ["a", "b"].map((name) => ({ name, open_incidents: { count: 1 } }) as ClusterSummary);
+  const alerts = [null, null, "7"].map((incident_id, id) => alertOf({ id: `${id}`, cluster: "a", incident_id }));
+  expect(countIncidents(alerts, clusters)).toBe(1);
+  expect(countIncidents([...alerts, alertOf({ cluster: "(monitor)" })], clusters)).toBe(2);
+  expect(countIncidents([], clusters)).toBe(0);
 });

@@ -1,5 +1,5 @@
 // The alerts of each incident, in the monitor's order.
-import type { Alert, Headline, Incident } from "../data/types";
+import type { Alert, ClusterSummary, Headline, Incident } from "../data/types";
 
 export interface OpenIncident {
   /** That of the alert if it has no incident yet. */
@@ -46,9 +46,17 @@ export function pendingOf(alerts: readonly Alert[]) {
   return { pending, foldedInto: ({ id }: Alert) => folded.get(id) ?? [] };
 }
 
-/** The incidents to which the alerts belong. */
-export const countIncidents = (alerts: readonly Alert[]): number =>
-  new Set(alerts.map((alert) => alert.incident_id ?? alert.id)).size;
+/**
+ * The open incidents of the clusters of these alerts. The stream does not send an alert again when it joins another
+ * incident, so the alerts are only counted if they belong to no cluster.
+ */
+export function countIncidents(alerts: readonly Alert[], clusters: readonly ClusterSummary[]): number {
+  const counts = new Map(clusters.map((each) => [each.name, each.open_incidents?.count]));
+  const others = alerts.filter((alert) => counts.get(alert.cluster) === undefined);
+  const names = [...new Set(alerts.map((alert) => alert.cluster))];
+  const counted = names.reduce((sum, name) => sum + (counts.get(name) ?? 0), 0);
+  return counted + new Set(others.map((alert) => alert.incident_id ?? alert.id)).size;
+}
 
 /** Who works on the clusters whose active incidents are all acknowledged. */
 export function peopleByCluster(incidents: readonly Incident[]): ReadonlyMap<string, string> {
