@@ -51,7 +51,7 @@ function databaseFact({ metrics }: FactSources): Fact | null {
   const limit = nextLimit(metrics);
   return {
     value: `${share} of quota`,
-    more: limit ? limit.name + limit.forecast.text : `${size(metrics?.db_size)} of ${size(metrics?.db_quota, 2)}`,
+    more: limit ? limit.name + limit.forecast.text : `${size(metrics?.db_size)} of ${size(metrics?.db_quota)}`,
     title: datesOf(limit?.forecast),
   };
 }

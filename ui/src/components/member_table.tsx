@@ -51,7 +51,7 @@ function Head({ quota, metrics }: HeadProps) {
         <th>Role</th>
         <th>State</th>
         <th>Version</th>
-        <th>Database {quota === "differs" ? "(quotas differ)" : quota ? `(quota ${size(quota, 2)})` : ""}</th>
+        <th>Database {quota === "differs" ? "(quotas differ)" : quota ? `(quota ${size(quota)})` : ""}</th>
         {headingsOf(readsOf(metrics)).map(([name, unit, metric = ""]) => (
           <th key={name} className="num">
             {name}

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Member } from "../data/types";
-import { memberState, stateText } from "./member";
+import { memberState, roleText, stateText } from "./member";
 import { headline, memberOf } from "./testing";
 
 const NOW = Date.parse("2026-12-08T14:32:07Z");
@@ -34,4 +34,15 @@ test("no member looks healthy while the alerts are unknown", () => {
 
 test("the state without its alert does not have the age of the alert", () => {
   expect(stateText(shownAs({ state: "slow", headline: slow }))).toBe("slow");
+});
+
+test.each([
+  ["serving", "follower"],
+  ["down", "down"],
+])("a follower that is %s is listed as %s", (state, text) => {
+  const members = [
+    { id_hex: "a", state },
+    { id_hex: "b", state: "down" },
+  ] as Member[];
+  expect(roleText({ id_hex: "a", role: "follower" }, members)).toBe(text);
 });

@@ -65,6 +65,10 @@ export function isDown(member: Member): boolean {
   return member.state === "down";
 }
 
+/** The role of a member that is down is only its last known one. */
+export const roleText = ({ id_hex, role }: Pick<Member, "id_hex" | "role">, members: readonly Member[]): string =>
+  role !== "unstarted" && members.some((each) => each.id_hex === id_hex && isDown(each)) ? "down" : role;
+
 const PREDICATES: Partial<Record<Member["state"], string>> = {
   down: "is down",
   starting: "is starting",

@@ -280,7 +280,7 @@ export const LastHour = memo(function LastHour({ cluster, members, metrics, end 
         </Latency>
         <Database {...common} series={database} quota={metrics?.db_quota ?? null}>
           <b>{marked("db_size_bytes", size(metrics?.db_size ?? totals.db_size_bytes))} database</b>
-          {metrics && <span className="muted">quota {size(metrics.db_quota, 2)}</span>}
+          {metrics && <span className="muted">quota {size(metrics.db_quota)}</span>}
         </Database>
       </div>
       <div className="strips">

@@ -121,7 +121,7 @@ function Details({
             <>
               <DatabaseBar {...database} />
               <AboveLimit limit={exceededBy(measured, "db_size_bytes")}>{size(database.size)}</AboveLimit> of{" "}
-              {size(database.quota, 2)}
+              {size(database.quota)}
             </>,
           ],
           ["In use", `${size(database.used)}; ${percent(unused, database.size)} free pages`],

@@ -74,7 +74,7 @@ export function QuotaForecast({ cluster }: { cluster: string }) {
           </svg>
           <line className="cursor" x1={`${xOf(now, range)}%`} x2={`${xOf(now, range)}%`} y1="0" y2="100%" />
           <text className="halo" x="0" dx="3" dy="13" y={`${limit}%`}>
-            quota {size(quota, 2)}: etcd rejects writes above this
+            quota {size(quota)}: etcd rejects writes above this
           </text>
           <text
             className="halo ink"

@@ -13,7 +13,7 @@ import { decisionOf, repairsTitle, resultOf, titleOf, toneOfRepair } from "../ju
 import { count } from "../text/units";
 
 const MODES: Record<ClusterRepairs["mode"], string> = {
-  off: "To turn them on, set `remediation.mode` for this cluster in the configuration.",
+  off: "To turn them on, set `remediation.mode: approve` for this cluster in the configuration. Each repair then waits for your approval.",
   observe: "Mode `observe`: the monitor shows what it would repair, but changes nothing.",
   approve: "Mode `approve`: the monitor proposes repairs here and in notifications, and runs them once you approve.",
   auto: "Mode `auto`: the monitor starts repairs automatically, and checks the cluster before each step.",

@@ -9,10 +9,12 @@ import { QuorumBar } from "../../components/quorum_bar";
 import { ReadOnly } from "../../components/read_only";
 import { Sign, toneOf } from "../../components/sign";
 import { usePageTitle } from "../../components/title";
+import { useMembers } from "../../data/cluster";
 import { type NewMaintenance, startMaintenance, useMaintenancePlan } from "../../data/maintenance";
 import { MINUTE, useNow } from "../../data/page";
 import { useRights } from "../../data/rights";
 import type { MaintenancePlan } from "../../data/types";
+import { roleText } from "../../judge/member";
 import { fieldText, fieldTime, since } from "../../text/time";
 import { UNKNOWN } from "../../text/units";
 import { StillSent } from "./parts";
@@ -30,14 +32,16 @@ const STARTS = [
 ];
 
 interface MembersProps {
+  cluster: string;
   /** Of all members. */
   plan: MaintenancePlan;
   chosen: ReadonlySet<string>;
   onChoose: (chosen: ReadonlySet<string>) => void;
 }
 
-function Members({ plan, chosen, onChoose }: MembersProps) {
+function Members({ cluster, plan, chosen, onChoose }: MembersProps) {
   const { members, while_stopped: outlooks, while_all_stopped: all } = plan;
+  const states = useMembers(cluster).data?.members ?? [];
   const toggle = (id: string) => {
     const next = new Set(chosen);
     if (!next.delete(id)) next.add(id);
@@ -78,7 +82,7 @@ function Members({ plan, chosen, onChoose }: MembersProps) {
                   </b>
                 </label>
               </td>
-              <td>{member.role}</td>
+              <td>{roleText(member, states)}</td>
               <td className="num">{chosen.has(id) ? order.indexOf(member) + 1 : ""}</td>
               <td>{bar(outlook?.available ?? null)}</td>
               <td className="wrap" id={`outlook-${id}`}>
@@ -204,7 +208,7 @@ export function ChooseMaintenance({ cluster, children }: { cluster: string; chil
             <section className="section">
               <h2>Members</h2>
               {all.plan ? (
-                <Members plan={all.plan} chosen={new Set(members)} onChoose={setChosen} />
+                <Members cluster={cluster} plan={all.plan} chosen={new Set(members)} onChoose={setChosen} />
               ) : (
                 <>
                   <ProblemText problem={all.problem} />
