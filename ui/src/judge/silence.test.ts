@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
-import { matchersOf, silencesOf, withLabel } from "./silence";
+import type { Alert, Silence } from "../data/types";
+import { minute } from "../text/time";
+import { activeOn, matchersOf, matchText, mutesCritical, silencedText, silencesOf, withLabel } from "./silence";
 import { alertOf } from "./testing";
 
 test.each([
@@ -33,4 +35,50 @@ test.each([
     .map((text) => text.split(" "))
     .map(([rule = "", subject = ""]) => ({ cluster: "prod", rule, subject }));
   expect(silencesOf(alerts).map((matchers) => matchers.join(" "))).toEqual(silences);
+});
+
+test.each([
+  ['rule="QuorumLost"', true],
+  ['cluster="prod"', true],
+  ['cluster="test"', false],
+  ['cluster!="prod"', false],
+  ['cluster=~"pro"', false],
+  ['cluster=~"test|pro.*"', true],
+  ['cluster!~"test"', true],
+  ['cluster=~"(?i)PROD"', true],
+])("a silence with %s can mute prod: %s", (matcher, can) => {
+  const silences = ["active", "pending", "expired"].map((state) => ({ state, matchers: [matcher] }) as Silence);
+  expect(activeOn("prod", silences)).toHaveLength(can ? 1 : 0);
+});
+
+const NOON = new Date(2026, 5, 1, 12).getTime();
+const later = (hours: number) => NOON + hours * 3_600_000;
+const SILENCES = ["ann", "ben"].map(
+  (name, index) => ({ id: name, created_by: name, ends_at: new Date(later(index + 1)).toISOString() }) as Silence,
+);
+
+test.each<[Partial<Alert>[], string | undefined]>([
+  [[], undefined],
+  [[{ muted_by: "silence ben" }], `Silenced by ben until ${minute(later(2))}`],
+  [[{ muted_by: "silence ben" }, { muted_by: "silence ann" }], `Silenced by ann and ben until ${minute(later(1))}`],
+  [[{ muted_by: "silence ann" }, { severity: "info" }], `Silenced by ann until ${minute(later(1))}`],
+  [[{ muted_by: "silence ann" }, {}], undefined],
+  [[{ muted_by: "mute time night" }], undefined],
+])("an incident with the alerts %j reads %s", (alerts, text) => {
+  const firing = alerts.map((alert) => alertOf({ severity: "warning", ...alert }));
+  expect(silencedText(firing, SILENCES, NOON)).toBe(text);
+});
+
+test("the form never matches more alerts than are firing", () => {
+  const firing = [alertOf({ id: "a" }), alertOf({ id: "b" })];
+  expect(matchText(["a"], firing)).toBe("1 of 2 alerts");
+  expect(matchText(["a", "b", "c"], firing)).toBe("3 alerts");
+  expect(matchText([], undefined)).toBe("0 alerts");
+});
+
+test("the form warns of a critical alert only while its problem lasts", () => {
+  const alert = alertOf({ id: "a", severity: "critical" });
+  expect(mutesCritical(["a"], [alert])).toBe(true);
+  expect(mutesCritical(["b"], [alert])).toBe(false);
+  expect(mutesCritical(["a"], [{ ...alert, problem_ended_at: "2026-06-01T12:00:00Z" }])).toBe(false);
 });

@@ -1,5 +1,8 @@
-// The matchers of a silence, as the API takes them: `rule=FsyncSlow`.
-import type { Alert } from "../data/types";
+// The matchers of a silence, as the API takes them (`rule=FsyncSlow`), and the words for what silences mute.
+import type { Alert, Silence } from "../data/types";
+import { parse, since } from "../text/time";
+import { count, list, UNKNOWN } from "../text/units";
+import { seriousOf } from "./severity";
 
 function matcher(name: string, value: string, operator = "="): string {
   if (/^[\w.:/-]+$/.test(value)) return `${name}${operator}${value}`;
@@ -43,3 +46,46 @@ export function silencesOf(alerts: readonly Pick<Alert, Label>[]): string[][] {
     ...anyOf("subject", subjects),
   ]);
 }
+
+/** Also true if the browser cannot read the matcher: its regular expressions differ from the monitor's. */
+function allowsCluster(text: string, cluster: string): boolean {
+  const [, operator, quoted] = /^cluster(=~|!~|!=|=)(".*")$/.exec(text) ?? [];
+  if (!operator || !quoted) return true;
+  try {
+    const value: string = JSON.parse(quoted);
+    const matches = operator.endsWith("~") ? new RegExp(`^(?:${value})$`).test(cluster) : value === cluster;
+    return matches !== operator.startsWith("!");
+  } catch {
+    return true;
+  }
+}
+
+/** The active silences that can mute alerts of this cluster. */
+export const activeOn = (cluster: string, silences: readonly Silence[]): Silence[] =>
+  silences.filter(
+    ({ state, matchers }) => state === "active" && matchers.every((each) => allowsCluster(each, cluster)),
+  );
+
+/** "Silenced by ann until 15:05", when the first of their silences ends. Undefined if one of the alerts is still sent. */
+export function silencedText(alerts: readonly Alert[], silences: readonly Silence[], now: number): string | undefined {
+  const serious = seriousOf(alerts);
+  const judged = serious.length > 0 ? serious : alerts.filter((alert) => alert.state === "firing");
+  const used = silences.filter(({ id }) => judged.some((alert) => alert.muted_by === `silence ${id}`));
+  if (used.length === 0 || judged.some((alert) => !alert.muted_by)) return undefined;
+  const people = [...new Set(used.flatMap((silence) => silence.created_by ?? []))];
+  const end = Math.min(...used.map((silence) => parse(silence.ends_at) ?? now));
+  return `Silenced${people.length > 0 ? ` by ${list(people)}` : ""} until ${since(end, now)}`;
+}
+
+/** "2 of 3 alerts". `matched` are ids, and may be newer than `firing` or include other clusters. */
+export function matchText(matched: readonly string[] | undefined, firing: readonly Alert[] | undefined): string {
+  if (!matched) return UNKNOWN;
+  const ids = new Set(firing?.map((alert) => alert.id));
+  return firing && matched.every((id) => ids.has(id))
+    ? `${matched.length} of ${count(ids.size, "alert")}`
+    : count(matched.length, "alert");
+}
+
+/** An alert that only waits to resolve needs no confirmation. */
+export const mutesCritical = (matched: readonly string[], firing: readonly Alert[]): boolean =>
+  firing.some((alert) => alert.severity === "critical" && !alert.problem_ended_at && matched.includes(alert.id));

@@ -19,10 +19,11 @@ import { useAlertStory, useAlerts, useMembers } from "../data/cluster";
 import { HOUR } from "../data/history";
 import { useNow } from "../data/page";
 import { useRights } from "../data/rights";
+import { useActiveSilences } from "../data/silences";
 import type { Alert, AlertStory } from "../data/types";
 import { wordsOf } from "../judge/headline";
 import type { Tone } from "../judge/member";
-import { matchersOf } from "../judge/silence";
+import { matchersOf, silencedText } from "../judge/silence";
 import { sentence } from "../text/sentence";
 import { secondsSince, since } from "../text/time";
 import { age } from "../text/units";
@@ -103,6 +104,7 @@ function Content({ story }: { story: AlertStory }) {
   const alerts = useAlerts(alert.cluster).data?.alerts;
   const rule = useRules(alert.cluster).data?.rules.find((each) => each.name === alert.rule);
   const fresh = alerts?.find((each) => each.id === alert.id) ?? alert;
+  const silenced = silencedText([{ ...alert, muted_by: story.muted_by }], useActiveSilences(alert.cluster), now);
   const leader = alerts?.find((each) => each.id === fresh.folded_into);
   const subject = alert.subject && alert.subject !== alert.cluster ? ` · ${alert.subject}` : "";
   const begun = alert.firing_since ?? alert.pending_since;
@@ -140,7 +142,7 @@ function Content({ story }: { story: AlertStory }) {
               {story.acknowledgement.comment ? `: “${story.acknowledgement.comment}”` : ""}.
             </p>
           )}
-          {story.muted_by && <p>Not notified: {story.muted_by}</p>}
+          {story.muted_by && <p>{silenced ? `${silenced}.` : `Not notified: ${story.muted_by}`}</p>}
         </div>
         <div className="push">
           {alert.state === "firing" && !ended && !story.acknowledgement && (
@@ -148,7 +150,7 @@ function Content({ story }: { story: AlertStory }) {
               Acknowledge
             </AcknowledgeButton>
           )}
-          {alert.state !== "resolved" && !isDropped && may("alert", alert.cluster) && (
+          {alert.state !== "resolved" && !isDropped && !silenced && may("alert", alert.cluster) && (
             <button type="button" onClick={() => setSilencing(!silencing)} aria-expanded={silencing}>
               Silence
             </button>

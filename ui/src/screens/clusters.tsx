@@ -15,6 +15,7 @@ import { Sign, toneOf } from "../components/sign";
 import { usePageTitle } from "../components/title";
 import { useOpenIncidents } from "../data/incidents";
 import { MINUTE, useNow } from "../data/page";
+import { useSilenced } from "../data/silences";
 import { useAlertsAreKnown, useAllAlerts } from "../data/stream";
 import type { ClusterSummary, Headline } from "../data/types";
 import { CONDITIONS, fleetOf, type Order, shownTone, versionOf } from "../judge/fleet";
@@ -42,6 +43,7 @@ interface RowProps {
 const Problem = memo(function Problem({ cluster, people, text }: RowProps & { people: string | undefined }) {
   const { headline } = cluster;
   const words = wordsOf(headline, useNow(MINUTE));
+  const silenced = useSilenced(cluster.name);
   return (
     <tr>
       <td className={CONDITIONS[headline.tone]}>
@@ -57,6 +59,7 @@ const Problem = memo(function Problem({ cluster, people, text }: RowProps & { pe
       </td>
       <td className="wrap" title={words.inUtc}>
         <b>{words.text}</b> {words.impact}
+        {silenced && <span className="second"> {silenced}.</span>}
       </td>
       <td className="num">{cluster.has_quorum === false ? UNKNOWN : integer(cluster.failures_tolerated)}</td>
       <td className="num">

@@ -123,7 +123,7 @@ function Incident({ story }: { story: IncidentStory }) {
           {silencing && firing.length > 0 && (
             <SilenceForm
               silences={silencesOf([...firing, ...firing.flatMap(pendingOf(listed).foldedInto)])}
-              alerts={firing}
+              alerts={listed.length > 0 ? listed : firing}
               onClose={() => setSilencing(false)}
             />
           )}

@@ -13,6 +13,7 @@ import { Sign, toneOf } from "../components/sign";
 import { usePageTitle } from "../components/title";
 import { useIncidents } from "../data/incidents";
 import { MINUTE, useNow } from "../data/page";
+import { useSilenced } from "../data/silences";
 import type { Incident } from "../data/types";
 import { wordsOf } from "../judge/headline";
 import { monthsOf, openGroupsOf } from "../judge/incident_list";
@@ -31,6 +32,11 @@ const PAGE = 200;
 const MOST = 1000;
 
 const idOf = (incident: Incident) => incident.id;
+
+function Silenced({ incident }: { incident: Incident }) {
+  const silenced = useSilenced(incident.cluster, incident.id);
+  return silenced ? <span className="second"> {silenced}.</span> : null;
+}
 
 function Row({ incident, now }: { incident: Incident; now: number }) {
   const {
@@ -54,6 +60,7 @@ function Row({ incident, now }: { incident: Incident; now: number }) {
           <b>{text}</b>
         </Link>{" "}
         {impact}
+        {incident.has_active_problem && <Silenced incident={incident} />}
       </td>
       <td>
         <Moment at={began} now={now} text={since} />

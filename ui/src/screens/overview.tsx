@@ -2,6 +2,7 @@
 import { useMemo } from "react";
 import { address, incidentAddress, useView } from "../address";
 import { AcknowledgeAll, peopleText } from "../components/acknowledge";
+import { ActiveSilences } from "../components/active_silences";
 import { Block, TryAgain } from "../components/block";
 import { useColumns } from "../components/columns";
 import { EventList } from "../components/event_list";
@@ -28,6 +29,7 @@ import {
 } from "../data/cluster";
 import { useConnection, useNow } from "../data/page";
 import type { Resource } from "../data/resources";
+import { useSilenced } from "../data/silences";
 import type { ClusterStatus, Member, Peers } from "../data/types";
 import { NOTABLE } from "../judge/events";
 import { headlineOf, outOfDate, pageTitle } from "../judge/headline";
@@ -130,7 +132,9 @@ function Content({ status }: { status: ClusterStatus }) {
   const isSplit = cut.length > 0;
   const isPending = isStillPending(status.next, listed);
   const incident = isPending || serious.length === 0 ? null : status.incident_id;
-  const people = isPending && serious.length > 0 ? STILL_PENDING : peopleText(serious);
+  const silenced = useSilenced(cluster, status.incident_id ?? undefined);
+  const handling = [incident && sentence(silenced), peopleText(serious)].filter(Boolean).join(" ");
+  const people = isPending && serious.length > 0 ? STILL_PENDING : handling;
   const links = <Links {...{ peers, members, status }} />;
   return (
     <>
@@ -169,6 +173,7 @@ function Content({ status }: { status: ClusterStatus }) {
           {() => <MemberTable {...{ cluster, members, metrics, now }} alertsAreKnown={areKnown} />}
         </Block>
         <InfoAlerts cluster={cluster} alerts={listed} />
+        <ActiveSilences cluster={cluster} />
       </section>
       <div className="split section grow">
         <section>

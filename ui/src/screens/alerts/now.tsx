@@ -15,6 +15,7 @@ import { Sign, toneOf } from "../../components/sign";
 import { useIncidents } from "../../data/incidents";
 import { MINUTE, useNow } from "../../data/page";
 import { useRights } from "../../data/rights";
+import { useSilenced } from "../../data/silences";
 import type { Alert, Headline, Incident, Rule } from "../../data/types";
 import { wordsOf } from "../../judge/headline";
 import { hasEnded, type OpenIncident, openIncidents, pendingOf } from "../../judge/incidents";
@@ -145,15 +146,11 @@ function Handling({ incident }: { incident: OpenIncident }) {
   const now = useNow(MINUTE);
   const known = incident.known?.acknowledgement;
   const until = parse(known?.until);
-  if (known) {
-    return (
-      <span>
-        {known.by} is working on it{until !== undefined && ` until ${since(until, now)}`}
-      </span>
-    );
-  }
+  const silenced = useSilenced(incident.alerts[0]?.cluster ?? "", incident.id);
+  const working = known && `${known.by} is working on it${until === undefined ? "" : ` until ${since(until, now)}`}`;
   const muted = incident.alerts.every((alert) => alert.muted_by) && incident.alerts[0]?.muted_by;
-  return muted ? <span>{muted}</span> : null;
+  const text = [working, silenced ?? (!known && muted)].filter(Boolean).join(". ");
+  return text ? <span>{text}</span> : null;
 }
 
 interface RowProps {

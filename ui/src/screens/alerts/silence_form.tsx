@@ -8,11 +8,12 @@ import { change } from "../../data/client";
 import { MINUTE, resources, useNow } from "../../data/page";
 import { useRights } from "../../data/rights";
 import type { Alert, SilencePreview } from "../../data/types";
-import { type Label, withLabel } from "../../judge/silence";
+import { type Label, matchText, mutesCritical, withLabel } from "../../judge/silence";
 import { fieldText, fieldTime, since } from "../../text/time";
-import { count, exact, parseDuration, UNKNOWN } from "../../text/units";
+import { exact, parseDuration, UNKNOWN } from "../../text/units";
 
 const PATH = "/api/v1/silences";
+const PREVIEW_INTERVAL = 5000;
 const LENGTHS = ["30 min", "1 h", "4 h", "1 d", "7 d"].map((text) => ({ value: text, text }));
 
 interface Effect {
@@ -37,18 +38,24 @@ function useEffectOf(silences: readonly string[][]): Effect {
     const show = (next: Partial<Effect>) => shown && setEffect({ preview: undefined, problem: undefined, ...next });
     if (key === "[]") return void show({});
     const ask = (matchers: string[]) => change<SilencePreview>("POST", `${PATH}?dry_run=true`, { matchers, for: "1h" });
-    Promise.all((JSON.parse(key) as string[][]).map(ask)).then(
-      (previews) => show({ preview: merged(previews) }),
-      (problem) => show({ problem }),
-    );
+    let timer: ReturnType<typeof setTimeout>;
+    const update = async () => {
+      await Promise.all((JSON.parse(key) as string[][]).map(ask)).then(
+        (previews) => show({ preview: merged(previews) }),
+        (problem) => show({ problem }),
+      );
+      if (shown) timer = setTimeout(update, PREVIEW_INTERVAL);
+    };
+    update();
     return () => {
       shown = false;
+      clearTimeout(timer);
     };
   }, [key]);
   return effect;
 }
 
-function Preview({ effect, firing }: { effect: Effect; firing: number | undefined }) {
+function Preview({ effect, firing }: { effect: Effect; firing: readonly Alert[] | undefined }) {
   const { preview, problem } = effect;
   return (
     <>
@@ -59,7 +66,7 @@ function Preview({ effect, firing }: { effect: Effect; firing: number | undefine
           <tr>
             <td>Firing alerts that match</td>
             <td className="num">
-              <b>{preview?.alerts.length ?? UNKNOWN}</b> of {firing === undefined ? UNKNOWN : count(firing, "alert")}
+              <b>{matchText(preview?.alerts, firing)}</b>
             </td>
           </tr>
           <tr>
@@ -214,7 +221,8 @@ export function SilenceForm({ silences, choices, alerts, onClose, onCreated }: P
   const now = useNow(MINUTE);
   const seconds = parseDuration(length);
   const firing = alerts?.filter((each) => each.state === "firing");
-  const isCritical = firing?.some((each) => each.severity === "critical" && effect.preview?.alerts.includes(each.id));
+  const isCritical = mutesCritical(effect.preview?.alerts ?? [], firing ?? []);
+  const confirms = asked && isCritical;
   const isLater = start > now;
   const send = useAction(async (form) => {
     if (isCritical && !asked) return setAsked(true);
@@ -276,19 +284,19 @@ export function SilenceForm({ silences, choices, alerts, onClose, onCreated }: P
           <input name="by" required defaultValue={savedName()} autoComplete="name" />
         </label>
       )}
-      <Preview effect={effect} firing={firing?.length} />
+      <Preview effect={effect} firing={firing} />
       <p className="note section">
         Matching alerts stay muted even if they become critical. All others are still sent.
       </p>
       <ProblemText problem={send.problem} />
-      {asked && (
+      {confirms && (
         <p className="problem" role="alert">
           This silence mutes a critical alert that is firing. Press the button again to confirm.
         </p>
       )}
       <p className="actions">
         <ActionButton action={send} className="first" type="submit" disabled={matchers.length === 0 || !seconds}>
-          {asked ? "Silence the critical alert" : `Silence for ${exact(seconds)}`}
+          {confirms ? "Silence the critical alert" : `Silence for ${exact(seconds)}`}
         </ActionButton>
         <button className="plain" type="button" onClick={onClose}>
           Cancel

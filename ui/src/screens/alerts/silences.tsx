@@ -3,9 +3,10 @@ import { ActionButton, useAction } from "../../components/action";
 import { Block, ProblemText } from "../../components/block";
 import { Moment } from "../../components/moment";
 import { change } from "../../data/client";
-import { MINUTE, resources, useNow, useResource } from "../../data/page";
+import { MINUTE, resources, useNow } from "../../data/page";
 import { useRights } from "../../data/rights";
-import type { Silences as Answer, Silence } from "../../data/types";
+import { useSilences } from "../../data/silences";
+import type { Silence } from "../../data/types";
 import { since } from "../../text/time";
 import { UNKNOWN } from "../../text/units";
 
@@ -47,7 +48,7 @@ function Row({ silence, now }: { silence: Silence; now: number }) {
 
 export function Silences() {
   const now = useNow(MINUTE);
-  const answer = useResource<Answer>("/api/v1/silences", { every: 15_000 });
+  const answer = useSilences();
   return (
     <Block of={answer}>
       {({ silences }) =>

@@ -8,6 +8,7 @@ import { QuorumBar, quorumOf } from "../../components/quorum_bar";
 import { Sign, toneOf } from "../../components/sign";
 import { useEvents } from "../../data/cluster";
 import { MINUTE, useNow } from "../../data/page";
+import { useSilenced } from "../../data/silences";
 import type { ClusterSummary } from "../../data/types";
 import { NOTABLE } from "../../judge/events";
 import { CONDITIONS, shownTone, versionOf } from "../../judge/fleet";
@@ -23,6 +24,7 @@ interface CardProps {
 }
 
 export function ClusterCard({ cluster, areKnown, people }: CardProps) {
+  const silenced = useSilenced(cluster.name);
   const { text, impact, inUtc } = wordsOf(cluster.headline, useNow(MINUTE));
   const tone = shownTone(cluster, areKnown);
   const facts = [
@@ -49,6 +51,7 @@ export function ClusterCard({ cluster, areKnown, people }: CardProps) {
           "Its alerts are unknown."
         )}
         {people && ` Acknowledged by ${people}.`}
+        {silenced && cluster.headline.tone !== "ok" && ` ${silenced}.`}
       </p>
       <dl className="pairs line">
         {facts.map(([name, value]) => (

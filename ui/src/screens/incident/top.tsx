@@ -8,6 +8,7 @@ import { ReadOnly } from "../../components/read_only";
 import { useStatus } from "../../data/cluster";
 import { MINUTE, useNow } from "../../data/page";
 import { useRights } from "../../data/rights";
+import { useSilenced } from "../../data/silences";
 import type { IncidentStory } from "../../data/types";
 import { incidentText } from "../../text/incident";
 import { clock, date, minute, parse, sameDay, since, utc } from "../../text/time";
@@ -47,6 +48,7 @@ interface OpenProps extends Props {
 export function OpenTop({ story, isOver, silencing, onSilence }: OpenProps) {
   const { may } = useRights();
   const now = useNow(MINUTE);
+  const silenced = useSilenced(story.cluster, story.id);
   const started = parse(story.problem_began_at) ?? now;
   const firstSign = parse(story.began_at) ?? started;
   const firing = isOver ? [] : story.alerts.filter((alert) => alert.state === "firing");
@@ -54,14 +56,14 @@ export function OpenTop({ story, isOver, silencing, onSilence }: OpenProps) {
     <HeadlineSection
       headline={isOver ? { ...story.headline, tone: "ok" } : story.headline}
       quorum={quorumOf(useStatus(story.cluster).data)}
-      note={isOver ? undefined : peopleText(story, now)}
+      note={isOver ? undefined : `${silenced ? `${silenced}. ` : ""}${peopleText(story, now)}`}
     >
       <div className="buttons">
         {firing.length > 0 && !story.acknowledgement && (
           <AcknowledgeButton alerts={firing}>Acknowledge</AcknowledgeButton>
         )}
         <Share story={story} />
-        {firing.length > 0 && may("alert", story.cluster) && (
+        {firing.length > 0 && !silenced && may("alert", story.cluster) && (
           <button type="button" aria-expanded={silencing} onClick={onSilence}>
             Silence
           </button>
