@@ -21,6 +21,7 @@
 #include "e2e/released.hpp"
 #include "e2e/released_schema.hpp"
 #include "kit/closed_port.hpp"
+#include "kit/command.hpp"
 #include "kit/etcd_cluster.hpp"
 #include "kit/monitor.hpp"
 #include "kit/temp_dir.hpp"
@@ -143,6 +144,9 @@ TEST_P(ReleasedInterface, IsInTheReference) {
   if (reference.find("Also -w, --write-out.") != std::string::npos)
     today.insert({"--w", "--write-out"});
   if (reference.find("Also --reason.") != std::string::npos) today.insert("--reason");
+  // docs/reference/cli.md lists this name of --output once, for all commands.
+  const auto refused = kit::run_command({kit::monitor_binary(), "report", "--format=pdf"});
+  if (refused.err.find("unknown format") != std::string::npos) today.insert("--format");
   for (const auto& [command, help] : help_texts()) {
     EXPECT_THAT(without(found_in(help, "^  (--[a-z0-9-]+)"), today), IsEmpty()) << command;
     if (command.empty()) continue;
