@@ -244,6 +244,23 @@ std::string describe_pages(const Steps& steps, unsigned seed) {
   return text.empty() ? text : text + week.inbox().summary();
 }
 
+TEST(Disturbances, ARepairedOutageRingsAgainAfterAnotherOne) {
+  using enum Action;
+  const Steps table[] = {
+      // The database is repaired just before the quorum is lost, and is full when that returns.
+      {{2400s, kFill, 100},
+       {3600s, kStop, 3},
+       {3600s, kFreeSpace, 0},
+       {3614s, kStop, 2},
+       {3631s, kStart, 3}},
+      disturbed_steps(1420),
+      disturbed_steps(1563)};
+  for (const auto& steps : table) {
+    for (const unsigned pager : {0U, 1U})
+      EXPECT_EQ(describe_pages(steps, pager), "") << to_code(steps);
+  }
+}
+
 TEST(RandomDisturbances, LoseNoPage) {
   constexpr int kMostShown = 5;
   const auto count = from_environment("ETCDMON_SEQUENCES", 1'500) / 2;

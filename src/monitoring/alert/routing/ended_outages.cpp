@@ -11,12 +11,10 @@ namespace {
 // A shorter pause does not end an outage.
 constexpr std::chrono::seconds kOutageIsOver{5};
 
-// A quorum has also returned if an alarm still makes writes fail, which hides the end of its alert.
-// That alert must keep firing, since its resolved notification says that the cluster is available.
-bool has_ended(const model::NotifiedAlert& alert, const AlertContext& context) {
-  const bool is_behind_alarm = context.evidence == model::Evidence::kHidden &&
-                               ref_of(alert.rule, {}).kind == ProblemKind::kNoQuorum;
-  return context.cleared_at && (context.evidence == model::Evidence::kEnding || is_behind_alarm);
+// Another outage may keep the alert firing after that, since its resolved notification says that
+// the cluster is available.
+bool has_ended(const AlertContext& context) {
+  return context.cleared_at && context.evidence != model::Evidence::kFound;
 }
 
 // Several rules and members may report one outage. nullopt: one of them still does.
@@ -31,7 +29,7 @@ std::optional<WallTime> end_of_outage(const GroupEntry& entry,
       continue;
     const auto& context = contexts.at(alert.id);
     if (alert.resolved && !context.is_end_refuted) continue;
-    if (!has_ended(alert, context)) return std::nullopt;
+    if (!has_ended(context)) return std::nullopt;
     end = std::max(end, *context.cleared_at);
   }
   return end;
