@@ -21,6 +21,11 @@ Task<> sleep_for(std::chrono::nanoseconds duration) {
   return sleep_until(std::chrono::steady_clock::now() + duration);
 }
 
+Task<> sleep_until_tick(std::chrono::nanoseconds interval) {
+  const auto now = std::chrono::steady_clock::now();
+  return sleep_until(now + (interval - now.time_since_epoch() % interval));
+}
+
 Task<> yield() {
   const auto executor = co_await asio::this_coro::executor;
   co_await asio::post(executor, use_task);

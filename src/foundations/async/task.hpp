@@ -39,6 +39,9 @@ Task<Executor> this_executor();
 /// Cancel: ends at once with operation_aborted.
 Task<> sleep_for(std::chrono::nanoseconds duration);
 Task<> sleep_until(std::chrono::steady_clock::time_point when);
+/// For routine checks: sleeps until the next multiple of `interval` on the steady clock, so that
+/// they wake the loop together. Wake-ups are most of the CPU time of an idle monitor.
+Task<> sleep_until_tick(std::chrono::nanoseconds interval);
 
 /// Lets the loop do other work. Call it at least every 2 ms in long computations.
 Task<> yield();

@@ -178,7 +178,7 @@ void StateWriter::mark_running() {
 Task<> StateWriter::watch() {
   auto written = std::chrono::steady_clock::now();
   while (true) {
-    co_await async::sleep_for(kCheckEvery);
+    co_await async::sleep_until_tick(kCheckEvery);
     const auto now = std::chrono::steady_clock::now();
     if (saving_ && now - saving_->since >= kHangsAfter)
       set_failing(saving_->since, std::string(kNoAnswer));

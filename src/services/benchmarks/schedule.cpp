@@ -71,7 +71,7 @@ Task<> BenchmarkSchedule::run() {
   while (true) {
     const auto now = SystemClock{}.now().wall;
     co_await check(now);
-    co_await async::sleep_for(kCheckInterval);
+    co_await async::sleep_until_tick(kCheckInterval);
   }
 }
 

@@ -136,7 +136,7 @@ Task<> HistoryRecorder::watch_losses() {
   std::optional<Loss> reported;
   SteadyTime last{};
   while (true) {
-    co_await async::sleep_for(kCheckLossesEvery);
+    co_await async::sleep_until_tick(kCheckLossesEvery);
     log_.report_hang();
     const auto now = SystemClock{}.now().steady;
     if (const auto& damage = log_.status().damage_report; damage != known_damage) {

@@ -202,8 +202,8 @@ Task<> HistoryStore::run() {
   co_await update_status();
   auto maintain_at = steady_clock::now() + options_.flush_every;
   while (true) {
-    const auto pause = health_.failing_since ? options_.retry_after : options_.flush_every;
-    co_await async::sleep_for(pause);
+    co_await (health_.failing_since ? async::sleep_for(options_.retry_after)
+                                    : async::sleep_until_tick(options_.flush_every));
     busy_since_ = steady_clock::now();
     auto done = co_await flush();
     if (done && steady_clock::now() >= maintain_at) {

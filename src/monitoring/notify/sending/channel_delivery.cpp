@@ -112,7 +112,7 @@ Task<> ChannelDelivery::count_waiting() {
       co_await drain_former_pagers(*counts);
       report(*counts);
     }
-    co_await async::sleep_for(kCountEvery);
+    co_await async::sleep_until_tick(kCountEvery);
   }
 }
 

@@ -34,7 +34,7 @@ Task<> DigestSender::run(Logger logger) {
     if (!sent)
       logger.warn("the daily digest could not be created: retrying in 10 minutes",
                   {{"why", sent.error().message}});
-    co_await async::sleep_for(sent ? kCheckEvery : kRetryAfter);
+    co_await (sent ? async::sleep_until_tick(kCheckEvery) : async::sleep_for(kRetryAfter));
   }
 }
 

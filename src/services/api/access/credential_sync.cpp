@@ -143,7 +143,7 @@ Task<> CredentialSync::watch() {
       parts_.logger.error("cannot read users and tokens; the previous ones stay valid",
                           {{"why", done.error().message}});
     failing = !done;
-    co_await async::sleep_for(kAccountInterval);
+    co_await async::sleep_until_tick(kAccountInterval);
   }
 }
 
