@@ -34,7 +34,7 @@ LIBRARY = re.compile(
 SYSTEM = re.compile(r"\.h$|^csignal$|^boost/(winapi|asio/(posix|windows))/")
 PLATFORM_CONDITION = re.compile(r"^\s*#\s*(el)?if.*\b(_*(WIN\d|MINGW|MSC_|APPLE|MACH_|linux|unix|GLIBC|LIBCPP)|BOOST_\w*(WINDOWS|OS_))")
 
-DECIDES = re.compile(r"^alert/(cause/(diagnosis|measurements)|headline/(ranking|ranked_view|present_problems)|conclusion/\w+)\.hpp$")
+DECIDES = re.compile(r"^alert/(cause/(diagnosis|measurements)|headline/(ranking|ranked_view|present_problems)|conclusion/\w+|incident/incident_cause)\.hpp$")
 
 GTEST_REGEX = re.compile(r"\b(Contains|Matches)Regex\b")
 
@@ -82,9 +82,9 @@ def check_unused(root: Path, layers_file: Path, layers: Dict[str, LayerLine]) ->
 
 
 def may_decide(module: Optional[str], path: Path, target: str) -> bool:
-    """A header that other modules may include would pass the functions on. Incidents and messages come after the evaluation, and only share its order."""
-    if module == "alert" and path.parts[3] in ("incident", "routing") and not path.name.endswith("_test.cpp"):
-        return path.suffix == ".cpp" and target.startswith("alert/headline/")
+    """A header that other modules may include would pass the functions on. Messages also have ended alerts and those of several clusters, so they share the order of rules."""
+    if module == "alert" and path.parts[3] == "routing" and not path.name.endswith("_test.cpp"):
+        return path.name == "notified_problem.cpp" and target == "alert/headline/ranking.hpp"
     is_private = path.suffix == ".cpp" or "testing" in path.parts or DECIDES.match("/".join(path.parts[2:])) is not None
     return module in ("alert", "evaluation") and is_private
 

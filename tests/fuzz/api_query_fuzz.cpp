@@ -52,7 +52,7 @@ struct Desk final : api::AlertService,
   Result<alert::Silence> expire_silence(std::string_view) override { return none(); }
   Result<void> acknowledge(alert::Acknowledgement) override { return none(); }
   Result<void> add_note(std::string_view, model::IncidentNote) override { return none(); }
-  void set_analysis(std::string_view, model::IncidentAnalysis) override {}
+  void set_outcome(std::string_view, alert::IncidentOutcome) override {}
   Task<Result<store::AlertHistoryPage>> history(store::AlertHistoryQuery query) override {
     ETCDMON_ASSERT(query.limit >= 1 && query.limit <= 1'000);
     co_return store::AlertHistoryPage{};

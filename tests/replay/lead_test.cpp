@@ -10,7 +10,6 @@
 
 #include "app/evaluator.hpp"
 #include "collect/testing/test_cluster.hpp"
-#include "insight/incident/recorded_cause.hpp"
 
 namespace etcdmon::replay {
 namespace {
@@ -37,9 +36,6 @@ class ChosenLead : public ::testing::Test {
                                            .views = cluster_.member_views(),
                                            .reports = reports_});
       view_ = output.view;
-      for (const auto& event : output.events.cluster) {
-        if (event.cause && event.cause->until) ended_causes_.push_back(*event.cause);
-      }
     }
   }
 
@@ -78,22 +74,15 @@ class ChosenLead : public ::testing::Test {
   }
   /// As its incident shows it; empty: not known.
   std::string recorded_cause_of(const model::Alert& alert) const {
-    auto records = ended_causes_;
-    if (view_->causes) records.insert(records.end(), view_->causes->begin(), view_->causes->end());
-    model::Incident incident;
-    incident.cluster = alert.cluster;
-    incident.started_at = alert.firing_since.value_or(WallTime());
-    incident.effect.rule = alert.rule;
-    incident.effect.since = alert.pending_since;
-    const auto record = insight::recorded_cause_of(incident, records);
-    return record ? record->diagnosis.text : "";
+    const auto& incidents = evaluator_.state.incidents;
+    const auto* const incident = incidents ? incidents->find(alert.incident) : nullptr;
+    return incident != nullptr && incident->analysis ? incident->analysis->cause.text : "(none)";
   }
 
   collect::test::TestCluster cluster_{"prod", {"s1", "s2", "s3"}};
   app::Evaluator evaluator_{.state = evaluation::State("prod")};
   std::shared_ptr<const evaluation::Reports> reports_;
   model::ClusterViewPtr view_;
-  std::vector<model::RecordedCause> ended_causes_;
 };
 
 TEST_F(ChosenLead, OfSlowRequestsIsTheMemberThatIsDown) {

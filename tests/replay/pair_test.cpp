@@ -12,7 +12,6 @@
 
 #include "app/evaluator.hpp"
 #include "insight/explain/explain.hpp"
-#include "insight/incident/recorded_cause.hpp"
 #include "insight/recorded_problems.hpp"
 #include "notify/sending/alert_notifier.hpp"
 #include "replay/moved_story.hpp"
@@ -123,8 +122,8 @@ class PairedMonitor final : private Clock {
     if (worst == view_.alerts->end()) worst = std::ranges::find_if(*view_.alerts, is_found);
     if (worst == view_.alerts->end()) return;
     const auto& incident = *notifier_.router().incidents().find((*worst)->incident);
-    const auto cause = insight::recorded_cause_of(incident, records);
-    account_.incident = cause ? cause->diagnosis.statement() : "unknown";
+    const auto analysis = incident.analysis.value_or(model::IncidentAnalysis{});
+    account_.incident = analysis.cause_since ? analysis.cause.statement() : "unknown";
   }
 
   Now now_;

@@ -36,8 +36,8 @@ TEST(Recording, KeepsEveryKindOfValue) {
       R"(.reports.findings "KeysDeleted\nPrefixGrowth\n")",
       ".reports.findings.1 1",
       R"(.reports.findings.1.0.subject "/shop/")",
-      R"(.incidents "a1\n")",
-      R"(.incidents.0 "a1-17")",
+      ".expired_leases 1",
+      ".expired_leases.0.count 30",
   };
   std::string all;
   for (const auto& line : lines) all += line + "\n";

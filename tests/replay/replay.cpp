@@ -28,7 +28,11 @@ std::string_view ReplayedMonitor::start(const app::RecordedStep& step) {
     return "reloads";
   }
   // What the monitor reads from state.db.
-  if (!before.engine.state().empty()) state().restore_alerts(before.engine.state(), now);
+  if (before.incidents && !before.engine.state().empty()) {
+    alert::RestoredAlerts restored{.alerts = before.engine.state()};
+    restored.incidents.restore(before.incidents->open_incidents(), restored.alerts, now);
+    state().restore_alerts(std::move(restored), now);
+  }
   if (const auto& causes = before.causes.current()) state().causes.restore(*causes, now);
   if (!step.known.members.empty()) collect::restore_known_cluster(*state().judged, step.known);
   collect::restore_leader_changes(*state().judged, before.published->assessment.leader.history,

@@ -13,7 +13,7 @@ namespace etcdmon::replay {
 /// Feeds recorded inputs to the evaluation, and restarts or reloads where the monitor did.
 class ReplayedMonitor {
  public:
-  /// With a `notifier`, that decides the incidents instead of the recording.
+  /// A `notifier` gets the alerts and the incidents.
   explicit ReplayedMonitor(const alert::Thresholds& thresholds = {},
                            notify::AlertNotifier* notifier = nullptr)
       : evaluator_{

@@ -13,7 +13,6 @@
 
 #include "alert/headline/incident_summary.hpp"
 #include "base/testing/folders.hpp"
-#include "insight/incident/recorded_cause.hpp"
 #include "insight/incident/times.hpp"
 #include "notify/sending/alert_notifier.hpp"
 #include "notify/text.hpp"
@@ -24,7 +23,7 @@
 namespace etcdmon::replay {
 namespace {
 
-/// A replay whose timeline also has the messages, and each change of an incident.
+/// A replay whose timeline also has the messages, the next step, and each change of an incident.
 class NotifyingMonitor final : private Clock {
  public:
   NotifyingMonitor()
@@ -53,30 +52,21 @@ class NotifyingMonitor final : private Clock {
     monitor_.step(recorded);
     timeline_.add(monitor_.output());
     notifier_.route();
-    for (const auto* const incident : notifier_.router().incidents().all()) {
-      if (!incident->ended_at) analyze(*incident);
-      add_incident(*incident);
-    }
-  }
-
-  // As api::IncidentAnalyzer.
-  void analyze(const model::Incident& incident) {
-    const auto record = insight::recorded_cause_of(incident, timeline_.causes());
-    if (!record) return;
-    notifier_.set_analysis(
-        incident.id,
-        {.cause = record->diagnosis, .cause_since = record->since, .cause_until = record->until});
+    for (const auto* const incident : notifier_.router().incidents().all()) add_incident(*incident);
+    const auto& lead = monitor_.view().conclusion.lead;
+    if (const auto text = lead ? lead->advice.text : "none"; std::exchange(step_, text) != text)
+      timeline_.add_line(now_.wall, "next", text);
   }
 
   void add_incident(const model::Incident& incident) {
-    std::vector<model::AlertPtr> firing;
+    const auto& view = monitor_.view();
     double newest = 0;
-    for (const auto& alert : *monitor_.view().alerts) {
-      if (alert->incident != incident.id) continue;
-      firing.push_back(alert);
-      newest = std::max(newest, timeline_.seconds_of(alert->pending_since));
+    for (const auto& alert : *view.alerts) {
+      if (alert->incident == incident.id)
+        newest = std::max(newest, timeline_.seconds_of(alert->pending_since));
     }
-    const auto headline = alert::summary_of(incident, firing, &monitor_.view()).headline;
+    const auto headline = incident.ended_at ? alert::summary_of(incident).headline
+                                            : view.conclusion.incidents.at(incident.id).headline;
     const auto text = fmt::format(
         "{} since [{:.1f}], newest alert [{:.1f}]: {} {} {} | {}", incident.id,
         timeline_.seconds_of(insight::times_of(incident, now_.wall).began), newest, incident.title,
@@ -101,6 +91,7 @@ class NotifyingMonitor final : private Clock {
   Now now_;
   Timeline timeline_;
   std::map<std::string, std::string> incidents_;  ///< the last line about each, by id
+  std::string step_;                              ///< the last next step of the status
   notify::AlertNotifier notifier_;
   ReplayedMonitor monitor_{{}, &notifier_};
 };

@@ -1,6 +1,5 @@
 #include "replay/timeline.hpp"
 
-#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -67,22 +66,13 @@ void Timeline::add(const evaluation::Output& output) {
 // What `explain` and incidents show later.
 void Timeline::add_record(const evaluation::Output& output) {
   const auto& view = *output.view;
-  open_causes_ = view.causes;
   for (const auto& event : output.events.cluster) {
     if (!event.cause) continue;
-    if (event.cause->until) ended_causes_.push_back(*event.cause);
     const auto& cause = event.cause->diagnosis;
     add_line(view.observation.at.wall, "record",
              fmt::format("{} [{:.1f}], {}: {}", event.cause->until ? "until" : "since",
                          seconds_of(event.at), name_of(cause.certainty), cause.text));
   }
-}
-
-std::vector<model::RecordedCause> Timeline::causes() const {
-  auto all = ended_causes_;
-  if (open_causes_) all.insert(all.end(), open_causes_->begin(), open_causes_->end());
-  std::ranges::stable_sort(all, {}, &model::RecordedCause::since);
-  return all;
 }
 
 void Timeline::add_line(WallTime at, std::string_view topic, std::string_view text) {

@@ -17,8 +17,6 @@ class Timeline {
   void add(const evaluation::Output& output);
   void add_line(WallTime at, std::string_view topic, std::string_view text);
   const std::string& text() const { return text_; }
-  /// Those that have ended, and those that are still recorded. The oldest first.
-  std::vector<model::RecordedCause> causes() const;
   double seconds_of(WallTime at) const;
 
  private:
@@ -33,8 +31,6 @@ class Timeline {
   std::optional<WallTime> began_;
   std::map<std::string, States> states_;
   std::map<std::string, std::string> sentences_;
-  model::RecordedCausesPtr open_causes_;
-  std::vector<model::RecordedCause> ended_causes_;
   std::string text_;
 };
 

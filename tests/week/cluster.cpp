@@ -431,7 +431,7 @@ SteadyTime Cluster::next_observation() const {
   return std::min(observed_at_ + interval, std::max(due, observed_at_ + 1s));
 }
 
-void Cluster::restore(alert::EngineState alerts, Now now) {
+void Cluster::restore(alert::RestoredAlerts alerts, Now now) {
   evaluator_ = {.state = evaluation::State(name())};
   evaluator_.state.started = now.steady;
   evaluator_.state.restore_alerts(std::move(alerts), now);

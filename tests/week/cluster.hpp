@@ -133,7 +133,7 @@ class Cluster {
   SteadyTime next_observation() const;
   const std::string& name() const { return sim_.observation.cluster; }
   /// As after a restart of the monitor, which saved these alerts.
-  void restore(alert::EngineState alerts, Now now);
+  void restore(alert::RestoredAlerts alerts, Now now);
 
  private:
   /// Requests until a moment.

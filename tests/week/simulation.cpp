@@ -205,7 +205,8 @@ void Simulation::start_again(bool is_state_lost) {
       .groups = saved(store::Kind::kGroup),
       .silences = saved(store::Kind::kSilence),
       .acknowledgements = saved(store::Kind::kAcknowledgement),
-      .incidents = saved(store::Kind::kIncident),
+      .incidents =
+          value_of(notify::AlertNotifier::Saved::parse_incidents(saved(store::Kind::kIncident))),
       .running_until = now(),
       .is_state_lost = is_state_lost,
       .state_lost_at = notify::AlertNotifier::Saved::find_state_loss(saved(store::Kind::kMonitor))};

@@ -1,6 +1,7 @@
 // model/conclusion.hpp: what the evaluation of a cluster has decided. Outputs only print it.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -88,6 +89,22 @@ struct AlertEntry {
 /// By the id of the alert. Those of users' rules have none: nothing is known about their problems.
 using AlertEntries = std::map<std::string, AlertEntry>;
 
+/// What an incident is about now.
+struct IncidentSummary {
+  Headline headline{};
+  /// Of the problem that the headline names. It may have begun long after the incident's first
+  /// sign, and may have ended before its other problems.
+  std::optional<WallTime> problem_began_at{};
+  std::optional<WallTime> problem_ended_at{};
+  bool is_end_unobserved = false;
+  /// False: the incident has ended, or its alerts only wait to resolve.
+  bool has_active_problem = false;
+  /// A list of the open incidents of any clusters begins with the lowest.
+  std::array<std::int64_t, 13> order{};
+
+  bool operator==(const IncidentSummary&) const = default;
+};
+
 /// The highest severity of some findings.
 struct Worst {
   Severity severity = Severity::kInfo;
@@ -111,9 +128,12 @@ struct Conclusion {
   std::optional<Worst> worst{};
   /// Of the warnings and critical findings whose condition holds now.
   std::optional<Worst> worst_present{};
-  AlertEntries alerts{};
+  SharedValue<AlertEntries> alerts{};
+  /// Of each open incident, by its id. The alert of a user's rule is an incident by itself, so
+  /// nothing is chosen for it.
+  std::map<std::string, IncidentSummary, std::less<>> incidents{};
   /// Of each open incident that has a step, by its id.
-  std::map<std::string, Lead, std::less<>> incidents{};
+  std::map<std::string, Lead, std::less<>> incident_leads{};
   /// What was measured about the cluster's speed, even if it is not the cause of the lead.
   Diagnosis diagnosis{};
 

@@ -6,6 +6,7 @@
 #include "alert/headline/headline.hpp"
 #include "alert/headline/incident_summary.hpp"
 #include "alert/incident/incident_book.hpp"
+#include "alert/routing/incident_list.hpp"
 #include "alert/testing/concluded.hpp"
 #include "alert/testing/scene.hpp"
 #include "model/testing/states.hpp"
@@ -25,14 +26,11 @@ struct Watched {
   void run(std::chrono::seconds time) {
     for (; time > 0s; --time) {
       scene.advance(1s);
-      for (const auto& event : engine.step(scene.now, scene.input())) {
-        if (event.what == AlertEvent::What::kFiring) book.put(event.alert, scene.now);
-        if (event.what != AlertEvent::What::kResolved) continue;
-        book.resolve(event.alert, scene.now);
-        resolved = event.alert;
-      }
-      for (const auto& [id, record] : engine.state()) {
-        if (record.alert.state == model::AlertState::kFiring) book.update(record.alert, scene.now);
+      auto events = engine.step(scene.now, scene.input());
+      book.step(events, engine.state(), scene.now);
+      for (auto& record : book.take_changes()) incidents.put(std::move(record), scene.now.wall);
+      for (const auto& event : events) {
+        if (event.what == AlertEvent::What::kResolved) resolved = event.alert;
       }
     }
   }
@@ -41,6 +39,7 @@ struct Watched {
   Scene scene = Scene::of(3);
   Engine engine{"prod", {{rule, rule->tuning}}};
   IncidentBook book;
+  IncidentList incidents;
   std::optional<model::Alert> resolved;
 };
 
@@ -56,8 +55,8 @@ TEST(EndOfAnOutage, CountsOnlyTheTimeWithoutWrites) {
   EXPECT_THAT(watched.resolved->summary, testing::HasSubstr("for 40 s"));
   EXPECT_EQ(headline_of(*watched.resolved, nullptr).impact,
             "Applications could not write for 40 s.");
-  ASSERT_EQ(watched.book.all().size(), 1U);
-  EXPECT_EQ(summary_of(*watched.book.all()[0], {}, nullptr, {}).headline.impact,
+  ASSERT_EQ(watched.incidents.all().size(), 1U);
+  EXPECT_EQ(summary_of(*watched.incidents.all()[0]).headline.impact,
             "Applications could not write for 40 s.");
 }
 
@@ -130,7 +129,7 @@ TEST(EndOfALostMember, SaysThatItWasDownOnlyIfThatWasProven) {
       ASSERT_TRUE(watched.resolved);
       EXPECT_THAT(watched.resolved->summary, testing::HasSubstr(row.summary));
       EXPECT_EQ(headline_of(*watched.resolved, nullptr).text, row.text);
-      const auto headline = summary_of(*watched.book.all().at(0), {}, nullptr, {}).headline;
+      const auto headline = summary_of(*watched.incidents.all().at(0)).headline;
       EXPECT_EQ(headline.text, row.text);
       EXPECT_THAT(headline.impact, testing::StartsWith(row.impact));
     }

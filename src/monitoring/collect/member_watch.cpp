@@ -46,13 +46,6 @@ Task<Result<wire::RangeResponse>> read_probe(etcd::Client& client, etcd::Consist
   return etcd::Kv(client).get(std::move(options), deadline);
 }
 
-// etcd accepts no connections some time before it reaches its limit.
-bool may_lack_descriptors(const model::MemberView& view) {
-  const auto open = view.values.get(model::Metric::kOpenFds);
-  const auto most = view.values.get(model::Metric::kMaxFds);
-  return open && most && 2 * *open > *most;
-}
-
 // A scrape needs a connection of its own, and without a page the descriptors are unknown.
 bool has_timed_out(const std::optional<model::ProbeOutcome>& scrape) {
   return scrape && scrape->error && scrape->error->cause == Cause::kTimeout;
@@ -182,7 +175,7 @@ Task<> MemberWatch::pulse() {
     losses_.add_pulse(connection->lost_packets(), facts_, status->received);
     on_status(*status, timed.is_measured);
     if (has_timed_out(facts_.scrape) ||
-        (has_new_page && may_lack_descriptors(view(SystemClock{}.now()))))
+        (has_new_page && scraper_.metrics().may_lack_descriptors(steady_clock::now())))
       context_.scope.spawn("new connection", shared_from_this(), check_new_connections());
   } else {
     if (is_cancelled(status.error())) co_return;
@@ -328,8 +321,8 @@ Task<> MemberWatch::check_new_connections() {
   const auto interval = context_.paced_monitoring().health_check_interval;
   // Health checks are more frequent while the cluster is in trouble.
   Duration pause = interval / 2;
-  const bool is_urgent =
-      may_lack_descriptors(view(now)) || (!facts_.new_connection && has_timed_out(facts_.scrape));
+  const bool is_urgent = scraper_.metrics().may_lack_descriptors(now.steady) ||
+                         (!facts_.new_connection && has_timed_out(facts_.scrape));
   if (is_urgent) pause = std::min<Duration>(pause, kNewConnectionAgain);
   const bool is_due = now.steady - last_new_connection(facts_) >= pause;
   if (checks_new_connections_ || !is_due || !answering()) co_return;

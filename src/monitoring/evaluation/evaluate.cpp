@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 #include <memory>
+#include <span>
 #include <string>
 #include <utility>
 
@@ -81,6 +82,24 @@ bool has_first_answers(const ClusterView& view, SteadyTime started) {
          });
 }
 
+void join_incidents(State& state, const ClusterView& view,
+                    std::span<const ExpiredLeases> expired_leases, Events& events) {
+  if (!state.incidents) return;
+  auto& incidents = *state.incidents;
+  const auto now = view.observation.at;
+  if (const auto& since = view.assessment.outage_since)
+    incidents.note_outage(view.cluster, {*since, now.wall});
+  for (const auto& leases : expired_leases)
+    incidents.add_expired_leases(view.cluster, leases.count, leases.since);
+  state.engine.set_incidents(incidents.step(events.alerts, state.engine.state(), now));
+}
+
+void explain_incidents(State& state, Events& events) {
+  if (!state.incidents) return;
+  state.incidents->find_causes(state.engine.state(), state.causes);
+  events.incidents = state.incidents->take_changes();
+}
+
 model::MaintenancePtr follow_maintenance(const ClusterView& view, const Input& input,
                                          const alert::EtcdAccess& access) {
   if (!input.maintenance) return nullptr;
@@ -137,19 +156,20 @@ Evaluation evaluate(State state, Input input, const alert::Thresholds& threshold
                                   .reported = needs_recovery ? &with_recovery : &reports.findings,
                                   .forecasts = &reports.forecasts,
                                   .circumstances = view.circumstances.get()};
-  state.engine.set_incidents(input.incidents);
   state.engine.set_filling(reports.filling);
   if (has_first_answers(view, state.started) &&
       (!needs_recovery || input.recovery->damage == damage)) {
     state.series.set_members(std::move(input.series), now);
     output.events.alerts = state.engine.step(now, evidence);
   }
+  join_incidents(state, view, input.expired_leases, output.events);
   view.alerts = state.engine.active();
 
-  // The records for views of the past.
+  // The records for views of the past, and the cause of each incident.
   state.causes.note(view, diagnosis, output.events.cluster);
   view.causes = state.causes.current();
   output.events.open_causes = state.causes.take_unsaved(now.steady);
+  explain_incidents(state, output.events);
   view.maintenance = follow_maintenance(view, input, state.engine.access());
   output.events.problems = state.problems.note(view);
   view.problems = state.problems.current();
@@ -158,13 +178,23 @@ Evaluation evaluate(State state, Input input, const alert::Thresholds& threshold
   if (reports.is_health_unproven) model::doubt_health(reports.without_latency, view.assessment);
   auto ranked = alert::rank_view(view, std::move(diagnosis));
   auto lead = alert::choose_lead(view, ranked, state.engine, evidence);
-  view.conclusion = alert::conclude(view, std::move(ranked), std::move(lead), state.limits,
-                                    state.published.get());
+  view.conclusion =
+      alert::conclude(view, std::move(ranked), std::move(lead), state.limits, state.published.get(),
+                      state.incidents ? &*state.incidents : nullptr);
 
   output.is_published = can_publish(state, view);
   if (view.assessment.healthy) state.has_judged_health = true;
   if (output.is_published) state.published = made;
   return {std::move(state), std::move(output)};
+}
+
+Events end_all(State& state, Now now) {
+  Events events{.alerts = state.engine.end_all(now)};
+  if (state.incidents) state.incidents->step(events.alerts, state.engine.state(), now);
+  state.causes.end_all(state.published->cluster, events.cluster);
+  events.open_causes = state.causes.take_unsaved(now.steady);
+  explain_incidents(state, events);
+  return events;
 }
 
 }  // namespace etcdmon::evaluation

@@ -18,6 +18,8 @@ inline constexpr std::chrono::seconds kFirstAnswersTimeout{5};
 struct Events {
   std::vector<model::Event> cluster{};  ///< elections, restarts, starts and ends of causes, ...
   std::vector<model::AlertEvent> alerts{};
+  /// See alert::IncidentBook::take_changes().
+  std::vector<alert::IncidentRecord> incidents{};
   std::vector<alert::Problem> problems{};  ///< the records of those that have ended
   /// The causes that have not ended, whenever they should be saved for a restart.
   std::optional<std::vector<model::RecordedCause>> open_causes{};
@@ -46,5 +48,8 @@ struct Evaluation {
 
 /// Pure: it reads no clock and calls no service, so a recorded input gives the same view again.
 Evaluation evaluate(State state, Input input, const alert::Thresholds& thresholds);
+
+/// Ends all alerts, incidents and causes, because the cluster is no longer monitored.
+Events end_all(State& state, Now now);
 
 }  // namespace etcdmon::evaluation

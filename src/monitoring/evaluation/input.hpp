@@ -9,7 +9,6 @@
 
 #include "alert/advice/facts.hpp"
 #include "alert/cause/circumstances.hpp"
-#include "alert/engine_state.hpp"
 #include "alert/live_source.hpp"
 #include "alert/rule_input.hpp"
 #include "collect/monitoring_options.hpp"
@@ -41,6 +40,12 @@ struct Recovery {
   model::Advice step{};  ///< how to get the data back
 };
 
+/// Leases that expired because the cluster was slow or unavailable.
+struct ExpiredLeases {
+  std::int64_t count = 0;
+  WallTime since{};  ///< when the first one did
+};
+
 struct Input {
   collect::MonitoringOptions monitoring{};  ///< with the intervals that are in effect
   bool is_overloaded = false;              ///< the monitor asks less often than it is configured to
@@ -55,10 +60,9 @@ struct Input {
 
   /// nullopt: there is no part that knows the backups.
   std::optional<Recovery> recovery{};
-  /// The incidents that alerts have joined since the last evaluation.
-  alert::IncidentIds incidents{};
-  std::int64_t lost_revision = 0;              ///< 0: no news; see collect::note_lost_revision()
-  std::optional<WallTime> loss_accepted_at{};  ///< see collect::note_accepted_loss()
+  std::vector<ExpiredLeases> expired_leases{};  ///< since the last evaluation
+  std::int64_t lost_revision = 0;               ///< 0: no news; see collect::note_lost_revision()
+  std::optional<WallTime> loss_accepted_at{};   ///< see collect::note_accepted_loss()
 };
 
 }  // namespace etcdmon::evaluation

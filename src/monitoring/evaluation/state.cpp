@@ -24,17 +24,19 @@ void State::set_rules(const std::vector<alert::ActiveRule>& rules) {
   series = {};
 }
 
-void State::restore_alerts(alert::EngineState alerts, Now now) {
+void State::restore_alerts(alert::RestoredAlerts restored, Now now) {
   std::vector<model::Alert> firing;
-  for (const auto& [id, record] : alerts) {
+  for (const auto& [id, record] : restored.alerts) {
     if (record.alert.state == model::AlertState::kFiring) firing.push_back(record.alert);
   }
   judged = collect::make_judge_state(firing, now);
-  engine.restore(std::move(alerts), now.steady + kRestorePatience);
+  engine.restore(std::move(restored.alerts), now.steady + kRestorePatience);
+  incidents = std::move(restored.incidents);
 }
 
 void State::continue_from(State predecessor, bool is_same_cluster, Now now) {
-  restore_alerts(predecessor.engine.state(), now);
+  restore_alerts({.alerts = predecessor.engine.state()}, now);
+  incidents = std::move(predecessor.incidents);
   if (is_same_cluster) judged = std::move(predecessor.judged);
   causes = std::move(predecessor.causes);
   problems = std::move(predecessor.problems);

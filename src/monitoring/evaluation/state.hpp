@@ -4,12 +4,14 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "alert/cause/cause_recorder.hpp"
 #include "alert/engine.hpp"
 #include "alert/headline/problem_recorder.hpp"
+#include "alert/incident/incident_book.hpp"
 #include "alert/live_source.hpp"
 #include "alert/metric_limits.hpp"
 #include "collect/judge/judge.hpp"
@@ -30,7 +32,7 @@ struct State {
   void set_rules(const std::vector<alert::ActiveRule>& rules);
   /// After a restart of the monitor, which saved these alerts. For some time, those that are not
   /// found do not resolve.
-  void restore_alerts(alert::EngineState alerts, Now now);
+  void restore_alerts(alert::RestoredAlerts restored, Now now);
   /// After the connections were replaced, so that no notification is repeated and no `for` starts
   /// again. `is_same_cluster`: false if the members must be found anew.
   void continue_from(State predecessor, bool is_same_cluster, Now now);
@@ -42,6 +44,8 @@ struct State {
   alert::LiveSource series;  ///< has the places of the series that users' rules select
   alert::CauseRecorder causes;
   alert::ProblemRecorder problems;
+  /// nullopt: none are kept, as in a single check.
+  std::optional<alert::IncidentBook> incidents{std::in_place};
   bool had_slow_disk = false;  ///< as in alert::Circumstances
 
   SteadyTime started{};  ///< when the monitoring began

@@ -159,8 +159,12 @@ void Console::note(const model::ClusterView& view) {
 }
 
 void Console::print(const std::string& cluster, const std::vector<AlertEvent>& events,
+                    std::span<const alert::IncidentRecord> incidents,
                     const alert::EngineState& state, Now now) {
-  auto& routed = clusters_[cluster].routed;
+  constexpr std::chrono::seconds kUpdateValuesEvery{10};
+  auto& known = clusters_[cluster];
+  auto& routed = known.routed;
+  router_.note_incidents(incidents, now);
   for (const auto& event : events) {
     write_to_log(event);
     const auto& alert = event.alert;
@@ -176,14 +180,18 @@ void Console::print(const std::string& cluster, const std::vector<AlertEvent>& e
     if (is_pending ? logger_.enabled(log::Level::kDebug) : !is_routed)
       print(line_of(word_of(event.what), alert::to_notified(alert), event.at));
   }
-  std::erase_if(routed, [&](const std::string& id) {
-    const auto found = state.find(id);
-    if (found == state.end())
-      router_.forget_pending(id);
-    else
-      router_.update(found->second.alert, now);
-    return found == state.end();
-  });
+  if (known.evidence.has_changed(state) || !events.empty() ||
+      now.steady - known.values_updated_at >= kUpdateValuesEvery) {
+    known.values_updated_at = now.steady;
+    std::erase_if(routed, [&](const std::string& id) {
+      const auto found = state.find(id);
+      if (found == state.end())
+        router_.forget_pending(id);
+      else
+        router_.update(found->second.alert, now);
+      return found == state.end();
+    });
+  }
   for (const auto& message : router_.step(now).notifications) print(message);
 }
 

@@ -4,6 +4,7 @@
 #include <functional>
 #include <map>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -13,6 +14,7 @@
 #include "model/alert.hpp"
 #include "model/cluster_view.hpp"
 #include "model/event.hpp"
+#include "notify/evidence_watch.hpp"
 
 namespace etcdmon::notify {
 
@@ -34,10 +36,11 @@ class Console {
   };
   Console(Options options, Logger logger);
 
-  /// Call it after each step of the cluster's engine, with its events and its state.
+  /// Call it after each step of the cluster's engine, as AlertNotifier::handle_step().
   void print(const std::string& cluster, const std::vector<model::AlertEvent>& events,
-             const alert::EngineState& state, Now now);
-  /// Call it for each new view. It prints nothing, but the end of an outage states the total.
+             std::span<const alert::IncidentRecord> incidents, const alert::EngineState& state,
+             Now now);
+  /// Call it for each new view. It prints nothing, but an end is printed only while it is true.
   void note(const model::ClusterView& view);
   /// `view`: of the step that has found the event; nullptr: there is none.
   void print(const model::Event& event, const model::ClusterView* view);
@@ -46,6 +49,8 @@ class Console {
   struct Cluster {
     std::set<std::string> routed;  ///< ids of the alerts that the router knows
     std::string advice;            ///< the last one that was printed, until something recovers
+    EvidenceWatch evidence;
+    SteadyTime values_updated_at{};  ///< in the router
   };
   struct Line {
     WallTime at;

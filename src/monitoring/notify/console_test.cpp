@@ -7,6 +7,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "notify/testing/assigned_alerts.hpp"
+
 namespace etcdmon::notify {
 namespace {
 
@@ -37,13 +39,14 @@ struct Terminal {
 
   // What was printed since the last call.
   std::string read() { return std::exchange(printed, {}); }
-  std::string step(const std::vector<model::AlertEvent>& events) {
+  std::string step(std::vector<model::AlertEvent> events) {
     now = {now.steady + 1min, now.wall + 1min};
     for (const auto& event : events) {
       state[event.alert.id].alert = event.alert;
       if (event.what == What::kResolved) state.erase(event.alert.id);
     }
-    console.print("prod-a", events, state, now);
+    const auto incidents = assign_incidents(book, events, state, now);
+    console.print("prod-a", events, incidents, state, now);
     return read();
   }
 
@@ -51,6 +54,7 @@ struct Terminal {
   std::shared_ptr<Log> log = std::make_shared<Log>();
   Console console;
   alert::EngineState state;
+  alert::IncidentBook book;
   Now now{SteadyTime(1h), WallTime(1'760'178'600s)};
 };
 

@@ -96,8 +96,10 @@ void ClusterMonitor::start(Listener listener) {
   evaluator_.state.started = std::chrono::steady_clock::now();
   evaluator_.notifier = listener_.notifier;
   evaluator_.find_recovery = listener_.find_recovery;
-  // Only the daemon has a notifier, so commands and the library never record.
-  if (listener_.notifier != nullptr) {
+  // Only the daemon has a notifier, so commands and the library keep no incidents and never record.
+  if (listener_.notifier == nullptr) {
+    evaluator_.state.incidents.reset();
+  } else {
     evaluator_.on_input = [this](const evaluation::Input& input) {
       record_step(input, options_.collect.known, evaluator_.state.started);
     };
@@ -177,11 +179,6 @@ void ClusterMonitor::set_risen_reads(alert::RisenReads reads) {
   set_circumstance(&alert::Circumstances::risen_reads, std::move(reads));
 }
 
-void ClusterMonitor::add_expired_leases(std::int64_t leases, WallTime since) {
-  if (auto* const notifier = listener_.notifier)
-    notifier->add_expired_leases(name(), leases, since);
-}
-
 void ClusterMonitor::set_own_work(alert::OwnWork work, bool is_running) {
   using alert::Circumstances;
   // In the order of OwnWork.
@@ -226,8 +223,8 @@ std::vector<alert::RuleStatus> ClusterMonitor::rules() const {
   return all;
 }
 
-void ClusterMonitor::restore_alerts(alert::EngineState alerts) {
-  evaluator_.state.restore_alerts(std::move(alerts), SystemClock{}.now());
+void ClusterMonitor::restore_alerts(alert::RestoredAlerts restored) {
+  evaluator_.state.restore_alerts(std::move(restored), SystemClock{}.now());
 }
 
 void ClusterMonitor::restore_causes(std::vector<model::RecordedCause> causes) {
@@ -236,12 +233,9 @@ void ClusterMonitor::restore_causes(std::vector<model::RecordedCause> causes) {
 
 void ClusterMonitor::end_alerts() {
   auto& state = evaluator_.state;
-  const auto now = SystemClock{}.now();
-  evaluation::Events ends{.alerts = state.engine.end_all(now)};
-  state.causes.end_all(name(), ends.cluster);
-  ends.open_causes = state.causes.take_unsaved(now.steady);
+  const auto ends = evaluation::end_all(state, SystemClock{}.now());
   if (auto* const notifier = listener_.notifier)
-    static_cast<void>(notifier->handle_step(name(), ends.alerts, state.engine.state()));
+    notifier->handle_step(name(), ends.alerts, ends.incidents, state.engine.state());
   dispatch(ends);
 }
 
@@ -288,6 +282,7 @@ evaluation::Input ClusterMonitor::collect_input() {
       .views = collector_.member_views(now),
       .series = collector_.wanted_series(),
       .reports = reports_,
+      .expired_leases = std::exchange(expired_leases_, {}),
       .lost_revision = std::exchange(lost_revision_, 0)};
   if (listener_.add_planned_work) listener_.add_planned_work(input);
   return input;
@@ -304,7 +299,7 @@ void ClusterMonitor::dispatch(const evaluation::Events& events) {
   for (const auto& event : events.alerts) {
     if (listener_.on_alert) listener_.on_alert(event);
   }
-  if (listener_.on_step) listener_.on_step(events.alerts, evaluator_.state.engine.state());
+  if (listener_.on_step) listener_.on_step(events, evaluator_.state.engine.state());
 }
 
 // Commands and the library wait for fresh views, so only the daemon skips rounds.

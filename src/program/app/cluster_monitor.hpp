@@ -37,7 +37,7 @@ class ClusterMonitor {
     std::function<void(const model::Event&)> on_event;
     std::function<void(const model::AlertEvent&)> on_alert;
     /// All events of a step, also if there are none, and the alerts after it.
-    std::function<void(const std::vector<model::AlertEvent>&, const alert::EngineState&)> on_step{};
+    std::function<void(const evaluation::Events&, const alert::EngineState&)> on_step{};
     std::function<void(const model::ClusterViewPtr&)> on_view;
     /// Adds the maintenance that runs, and other work, to an input.
     std::function<void(evaluation::Input&)> add_planned_work{};
@@ -70,7 +70,7 @@ class ClusterMonitor {
   void restore(State state);
   /// Restores the state from before a restart. Call it before start(). For some time, alerts that
   /// are not found do not resolve.
-  void restore_alerts(alert::EngineState alerts);
+  void restore_alerts(alert::RestoredAlerts restored);
   /// The same for the diagnoses that had not ended.
   void restore_causes(std::vector<model::RecordedCause> causes);
   /// The versions of its views are above this one.
@@ -110,7 +110,9 @@ class ClusterMonitor {
   /// From the next step on: see alert::Circumstances.
   void set_risen_reads(alert::RisenReads reads);
   /// Adds leases that began to expire at this time to the impact of the stall before it.
-  void add_expired_leases(std::int64_t leases, WallTime since);
+  void add_expired_leases(std::int64_t leases, WallTime since) {
+    expired_leases_.push_back({leases, since});
+  }
   /// From the next step on.
   void set_own_work(alert::OwnWork work, bool is_running);
 
@@ -147,7 +149,8 @@ class ClusterMonitor {
   Evaluator evaluator_;
   /// An input refers to it only during a step, so it is changed in place.
   std::shared_ptr<evaluation::Reports> reports_ = std::make_shared<evaluation::Reports>();
-  std::int64_t lost_revision_ = 0;  ///< for the next input
+  std::int64_t lost_revision_ = 0;                         ///< for the next input
+  std::vector<evaluation::ExpiredLeases> expired_leases_;  ///< for the next input
   Listener listener_;
   async::Event changed_;
   SteadyTime step_by_ = SteadyTime::max();

@@ -11,9 +11,6 @@ namespace etcdmon::app {
 
 namespace {
 
-// One finds a loss, one fires its alert, and one shows the incident.
-constexpr int kMostEvaluations = 3;
-
 std::optional<WallTime> loss_accepted_at(
     std::string_view cluster, const std::map<std::string, alert::Acknowledgement>& acknowledgements,
     WallTime now) {
@@ -28,49 +25,53 @@ std::optional<WallTime> loss_accepted_at(
 void append_events(evaluation::Events& later, evaluation::Events& all) {
   std::ranges::move(later.cluster, std::back_inserter(all.cluster));
   std::ranges::move(later.alerts, std::back_inserter(all.alerts));
+  std::ranges::move(later.incidents, std::back_inserter(all.incidents));
   std::ranges::move(later.problems, std::back_inserter(all.problems));
   if (later.open_causes) all.open_causes = std::move(later.open_causes);
+}
+
+evaluation::Output evaluate_once(Evaluator& evaluator, evaluation::Input input) {
+  auto& state = evaluator.state;
+  if (evaluator.find_recovery) {
+    const bool is_whole = evaluator.damage == evaluation::DataDamage::kNone;
+    input.recovery = {evaluator.damage, is_whole ? model::Advice() : evaluator.find_recovery()};
+  }
+  if (evaluator.on_input) evaluator.on_input(input);
+  auto [after, output] = evaluate(std::move(state), std::move(input), evaluator.thresholds);
+  state = std::move(after);
+  evaluator.damage = output.wants.recovery;
+  if (auto* const notifier = evaluator.notifier) {
+    const auto& events = output.events;
+    const auto& cluster = output.view->cluster;
+    notifier->handle_judgement(cluster, output.view->assessment, events.cluster);
+    notifier->handle_step(cluster, events.alerts, events.incidents, state.engine.state());
+  }
+  return std::move(output);
 }
 
 }  // namespace
 
 evaluation::Output Evaluator::step(evaluation::Input input) {
-  const auto cluster = state.published->cluster;
   if (notifier != nullptr) {
-    input.loss_accepted_at =
-        loss_accepted_at(cluster, notifier->router().acknowledgements(), input.seen.at.wall);
+    input.loss_accepted_at = loss_accepted_at(
+        state.published->cluster, notifier->router().acknowledgements(), input.seen.at.wall);
   }
-  auto seen = std::exchange(input.seen, {});
-  auto views = std::exchange(input.views, {});
-  evaluation::Events all;
-  for (int count = 1;; ++count) {
-    auto next = input;
-    next.seen = std::move(seen);
-    next.views = std::move(views);
-    if (notifier != nullptr) next.incidents = std::exchange(joined, {});
-    if (find_recovery) {
-      next.recovery = {damage,
-                       damage == evaluation::DataDamage::kNone ? model::Advice() : find_recovery()};
-    }
-    if (on_input) on_input(next);
-    auto [after, output] = evaluate(std::move(state), std::move(next), thresholds);
-    state = std::move(after);
-    if (notifier != nullptr) {
-      notifier->handle_judgement(cluster, output.view->assessment, output.events.cluster);
-      joined = notifier->handle_step(cluster, output.events.alerts, state.engine.state());
-    }
-    append_events(output.events, all);
-    const bool has_new_damage = damage != output.wants.recovery;
-    damage = output.wants.recovery;
-    if (count == kMostEvaluations || (joined.empty() && !(has_new_damage && find_recovery))) {
-      output.events = std::move(all);
-      return std::move(output);
-    }
-    seen = output.view->observation;
-    views = output.view->members;
-    input.maintenance = output.view->maintenance;
-    input.lost_revision = 0;
-  }
+  evaluation::Input again{.monitoring = input.monitoring,
+                          .is_overloaded = input.is_overloaded,
+                          .series = input.series,
+                          .reports = input.reports,
+                          .other_work = input.other_work,
+                          .loss_accepted_at = input.loss_accepted_at};
+  const auto answered = damage;
+  auto first = evaluate_once(*this, std::move(input));
+  if (damage == answered || !find_recovery) return first;
+  again.seen = first.view->observation;
+  again.views = first.view->members;
+  again.maintenance = first.view->maintenance;
+  auto second = evaluate_once(*this, std::move(again));
+  append_events(second.events, first.events);
+  second.events = std::move(first.events);
+  return second;
 }
 
 }  // namespace etcdmon::app

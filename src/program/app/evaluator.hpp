@@ -11,9 +11,8 @@ class AlertNotifier;
 
 namespace etcdmon::app {
 
-/// Two parts of an input are answers to the previous output: the incident that an alert has joined,
-/// and the step that recovers lost data. If there is a new answer, the same observation is
-/// evaluated again at once, so that no published view lacks it.
+/// One part of an input answers the previous output: the step that recovers lost data. If that was
+/// requested, the same observation is evaluated again at once, so that no published view lacks it.
 ///
 /// The monitor, the replays and the simulated week all run this.
 struct Evaluator {
@@ -25,10 +24,9 @@ struct Evaluator {
   /// Gets each input before it is evaluated.
   std::function<void(const evaluation::Input&)> on_input{};
 
-  /// The last view, and the events of all evaluations.
+  /// The last view, and the events of both evaluations.
   evaluation::Output step(evaluation::Input input);
 
-  alert::IncidentIds joined{};  ///< answers that no evaluation has read yet
   evaluation::DataDamage damage = evaluation::DataDamage::kNone;  ///< as last requested
 };
 

@@ -153,7 +153,7 @@ Result<void> Notifications::start() {
 
 Task<> Notifications::check_channels() {
   while (true) {
-    co_await async::sleep_for(kCheckChannelsEvery);
+    co_await async::sleep_until_tick(kCheckChannelsEvery);
     monitor_alerts_.set_channels(delivery_.health());
   }
 }
@@ -261,8 +261,8 @@ Result<void> Notifications::add_note(std::string_view incident, model::IncidentN
   return notifier_.add_note(incident, std::move(note));
 }
 
-void Notifications::set_analysis(std::string_view incident, model::IncidentAnalysis analysis) {
-  notifier_.set_analysis(incident, std::move(analysis));
+void Notifications::set_outcome(std::string_view incident, alert::IncidentOutcome outcome) {
+  notifier_.set_outcome(incident, std::move(outcome));
 }
 
 Task<Result<store::AlertHistoryPage>> Notifications::history(store::AlertHistoryQuery query) {

@@ -45,8 +45,8 @@ class Notifications final : public interfaces::AlertService, public api::DeadLet
   static Result<std::unique_ptr<Notifications>> open(const Settings& settings,
                                                      Dependencies dependencies);
 
-  /// The saved alerts of a cluster, for its engine.
-  alert::EngineState load_alerts(const std::string& cluster) {
+  /// The saved alerts of a cluster, for its evaluation.
+  alert::RestoredAlerts load_alerts(const std::string& cluster) {
     return notifier_.load_alerts(saved_, cluster);
   }
   /// After load_alerts() of each cluster. Also starts the writer of state.db. Errors: kDataLoss.
@@ -75,7 +75,7 @@ class Notifications final : public interfaces::AlertService, public api::DeadLet
   Result<alert::Silence> expire_silence(std::string_view id) override;
   Result<void> acknowledge(alert::Acknowledgement acknowledgement) override;
   Result<void> add_note(std::string_view incident, model::IncidentNote note) override;
-  void set_analysis(std::string_view incident, model::IncidentAnalysis analysis) override;
+  void set_outcome(std::string_view incident, alert::IncidentOutcome outcome) override;
   Task<Result<void>> saved() override { return parts_.state.saved(); }
   /// After a reload.
   void set_cluster_of_test_messages(std::string cluster) { first_cluster_ = std::move(cluster); }

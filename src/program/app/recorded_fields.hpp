@@ -24,7 +24,8 @@ namespace etcdmon::app {
 /// A format as in base/stored_fields.hpp, but recordings are lines of text and not JSON.
 struct StepFormat {
   ETCDMON_FIELDS(evaluation::Input, monitoring, is_overloaded, seen, views, series, reports,
-                 maintenance, other_work, recovery, incidents, lost_revision, loss_accepted_at);
+                 maintenance, other_work, recovery, expired_leases, lost_revision,
+                 loss_accepted_at);
   static void fields(RecordedStep& step, const auto& field) {
     auto& [process, started, known, input] = step;
     field("process", process);
@@ -105,6 +106,7 @@ struct StepFormat {
   ETCDMON_FIELDS(evaluation::Reports, benchmark, backup, changes, forecasts, findings, filling,
                  circumstances, given_verdicts, is_health_unproven, without_latency);
   ETCDMON_FIELDS(evaluation::Recovery, damage, step);
+  ETCDMON_FIELDS(evaluation::ExpiredLeases, count, since);
   ETCDMON_FIELDS(alert::BenchmarkTrend, worse_percent, what);
   ETCDMON_FIELDS(model::BackupFacts, last, source, trouble, none_since, verification, restore_time);
   ETCDMON_FIELDS(model::ChangeLogFacts, is_whole, lag, lag_revisions, covered_from, covered_until,

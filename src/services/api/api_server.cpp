@@ -11,6 +11,7 @@
 #include "api/alertmanager/alertmanager_api.hpp"
 #include "api/alerts/alerting.hpp"
 #include "api/alerts/dead_letters.hpp"
+#include "api/alerts/incident_outcomes.hpp"
 #include "api/alerts/incidents.hpp"
 #include "api/alerts/metric_limits.hpp"
 #include "api/alerts/rules.hpp"
@@ -79,7 +80,7 @@ struct ApiServer::Endpoints {
 
   Alerting alerts;
   Incidents incidents;
-  IncidentAnalyzer incident_analyzer;
+  IncidentOutcomes incident_outcomes;
   Silences silences;
   alertmanager::AlertmanagerApi alertmanager;
   DeadLetters dead_letters;
@@ -99,7 +100,7 @@ struct ApiServer::Endpoints {
 ApiServer::Endpoints::Endpoints(ApiServer& server, HttpRouter& router)
     : alerts(server.parts_.alerts, server.parts_.views, server.clock_),
       incidents(incident_sources(server.parts_, server.clock_)),
-      incident_analyzer(incident_sources(server.parts_, server.clock_)),
+      incident_outcomes(incident_sources(server.parts_, server.clock_)),
       silences(server.parts_.alerts, server.parts_.rules, server.parts_.views, server.clock_),
       alertmanager(server.parts_.alerts, silences, server.parts_.views, server.clock_,
                    public_url(server.options_)),
@@ -210,7 +211,7 @@ Result<void> ApiServer::start(StandbyClients clients) {
   for (auto& entry : clients.audit) parts_.writer.add(std::move(entry));
   if (auto listening = listen(); !listening) return listening;
   scope_.spawn("event stream", endpoints_->stream.run());
-  scope_.spawn("causes of incidents", endpoints_->incident_analyzer.run());
+  scope_.spawn("outcomes of incidents", endpoints_->incident_outcomes.run());
   scope_.spawn("loop delay", measure_loop_delay(parts_.registry));
   start_push(options_.otlp, otlp_format);
   start_push(options_.remote_write, remote_write_format);

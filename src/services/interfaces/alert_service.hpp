@@ -31,8 +31,8 @@ class AlertService {
   virtual Result<void> acknowledge(alert::Acknowledgement acknowledgement) = 0;
   /// Errors: kNotFound: there is no such incident; kResourceExhausted: it has too many notes.
   virtual Result<void> add_note(std::string_view incident, model::IncidentNote note) = 0;
-  /// Ignored if there is no such incident.
-  virtual void set_analysis(std::string_view incident, model::IncidentAnalysis analysis) = 0;
+  /// Ignored unless there is such an incident, and it has ended.
+  virtual void set_outcome(std::string_view incident, alert::IncidentOutcome outcome) = 0;
   /// Waits until all changes are in state.db. Errors: they are not, and apply only until the
   /// monitor stops: kResourceExhausted: the disk is full; kUnavailable; kDeadlineExceeded.
   virtual Task<Result<void>> saved() = 0;

@@ -41,7 +41,7 @@ struct ActiveSilences final : interfaces::AlertService {
   const alert::NotificationRouter& notification_router() const override { return router; }
   Result<void> acknowledge(alert::Acknowledgement) override { return {}; }
   Result<void> add_note(std::string_view, model::IncidentNote) override { return {}; }
-  void set_analysis(std::string_view, model::IncidentAnalysis) override {}
+  void set_outcome(std::string_view, alert::IncidentOutcome) override {}
   Task<Result<void>> saved() override { co_return Result<void>(); }
   Task<Result<store::AlertHistoryPage>> history(store::AlertHistoryQuery) override {
     co_return Error{};

@@ -92,7 +92,7 @@ TEST(AlertTitle, OfAnIncidentFollowsACauseThatIsFoundLater) {
   const auto title_with = [&book](double sync_of_first) {
     auto scene = scene_of({{.read = 50, .sync = sync_of_first}, {}, {.read = 300}});
     book.update(scene.fires("HighLatency", 2min).value_or(model::Alert{}), scene.now);
-    return book.all().at(0)->title;
+    return book.open_incidents().at(0).incident.title;
   };
   EXPECT_TRUE(title_with(3).starts_with("infra3 of prod is slow"));
   EXPECT_EQ(title_with(300),

@@ -60,6 +60,34 @@ bool corrects(const RecordedCause& later, const RecordedCause& guess) {
   return lasted < kFollowsDirectly && std::ranges::all_of(guess.alerts, is_shared);
 }
 
+// The cause of the previous problem is still found while its values fade. That a member is down is
+// not derived from values.
+bool has_only_faded(const RecordedCause& record, const ProblemRef& effect) {
+  return record.diagnosis.kind != CauseKind::kMemberDown && record.since < effect.since &&
+         record.until && *record.until < effect.since + kFadesWithin &&
+         effect.until.value_or(WallTime::max()) > *record.until + kFadesWithin;
+}
+
+// Each lost member also has a record of its own, which is older than the record of all of them.
+// nullptr: there is no such record, or one of its members had returned at the time in question.
+const RecordedCause* record_of_all_lost_members(const model::Diagnosis& one,
+                                                const ProblemRef& outage,
+                                                std::span<const RecordedCause> records,
+                                                std::optional<WallTime> at) {
+  if (outage.kind != ProblemKind::kNoQuorum || one.kind != CauseKind::kMemberDown ||
+      one.members.size() != 1)
+    return nullptr;
+  const auto all = std::ranges::find_if(records, [&](const RecordedCause& each) {
+    const auto& members = each.diagnosis.members;
+    const bool holds = at ? each.overlaps(*at, *at) : outage.until || !each.until;
+    return holds && each.diagnosis.kind == CauseKind::kMemberDown && members.size() > 1 &&
+           std::ranges::count(members, one.members.front()) > 0 &&
+           std::ranges::count(each.alerts, outage.alert) > 0 && explains(each, outage) &&
+           each.since <= outage.since + kCorrectedWithin;
+  });
+  return all == records.end() ? nullptr : &*all;
+}
+
 }  // namespace
 
 const RecordedCause* correction_of(const RecordedCause& guess,
@@ -76,12 +104,8 @@ const RecordedCause* cause_of(const ProblemRef& effect, std::span<const Recorded
   const auto rank = [&](const RecordedCause& record) {
     const auto depth = depth_of(record.diagnosis);
     const bool holds = at ? record.overlaps(*at, *at) : !effect.until && !record.until;
-    // The cause of the previous problem is still found while its values fade.
-    const bool has_faded = record.since < effect.since && record.until &&
-                           *record.until < effect.since + kFadesWithin &&
-                           effect.until.value_or(WallTime::max()) > *record.until + kFadesWithin;
     return std::tuple(
-        std::ranges::count(record.alerts, effect.alert) > 0, !has_faded,
+        std::ranges::count(record.alerts, effect.alert) > 0, !has_only_faded(record, effect),
         holds && depth != Depth::kSymptom && record.diagnosis.kind != CauseKind::kSnapshot, depth,
         -record.since.time_since_epoch());
   };
@@ -96,7 +120,9 @@ const RecordedCause* cause_of(const ProblemRef& effect, std::span<const Recorded
       cause = next;
     if (best == nullptr || rank(*cause) > rank(*best)) best = cause;
   }
-  return best;
+  if (best == nullptr) return nullptr;
+  const auto* const all = record_of_all_lost_members(best->diagnosis, effect, records, at);
+  return all == nullptr ? best : all;
 }
 
 }  // namespace etcdmon::alert

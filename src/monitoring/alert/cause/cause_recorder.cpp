@@ -95,6 +95,7 @@ model::Event end_event(const RecordedCause& record, const std::string& cluster) 
 void CauseRecorder::note(const model::ClusterView& view, const model::Diagnosis& of_status,
                          std::vector<model::Event>& events) {
   const auto now = view.assessment.at;
+  if (!complete_since_) complete_since_ = now.wall;
   RuleDiagnoses diagnoses(symptoms_of(view));
   bool lacks_cause = is_mere_slowness(of_status);
   if (!lacks_cause) found_cause(of_status, nullptr, view);
@@ -251,8 +252,26 @@ bool CauseRecorder::advance(Entry& entry, const model::ClusterView& view,
   const bool is_over = !entry.is_recorded || !entry.may_continue || now >= entry.ends_at;
   if (is_over || !entry.record.until) note_change(entry);
   entry.record.until = entry.last_found;
-  if (is_over && entry.is_recorded) events.push_back(end_event(entry.record, view.cluster));
+  if (is_over && entry.is_recorded) {
+    events.push_back(end_event(entry.record, view.cluster));
+    remember_ended(entry.record);
+  }
   return !is_over;
+}
+
+void CauseRecorder::remember_ended(const RecordedCause& record) {
+  if (ended_.size() == kMostEnded) {
+    complete_since_ = std::max<WallTime>(complete_since(), ended_.front().since + Duration(1));
+    ended_.erase(ended_.begin());
+  }
+  ended_.push_back(record);
+}
+
+std::vector<RecordedCause> CauseRecorder::recent() const {
+  auto all = ended_;
+  for (const auto& entry : entries_) all.push_back(entry.record);
+  std::ranges::stable_sort(all, {}, &RecordedCause::since);
+  return all;
 }
 
 void CauseRecorder::note_change(const Entry& entry) {
@@ -274,7 +293,9 @@ void CauseRecorder::end_all(const std::string& cluster, std::vector<model::Event
     note_change(entry);
     if (!entry.record.until) entry.record.is_end_known = false;
     entry.record.until = entry.last_found;
-    if (entry.is_recorded) events.push_back(end_event(entry.record, cluster));
+    if (!entry.is_recorded) continue;
+    events.push_back(end_event(entry.record, cluster));
+    remember_ended(entry.record);
   }
   entries_.clear();
   publish();

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <vector>
@@ -27,6 +28,8 @@ class CauseRecorder {
   static constexpr std::chrono::seconds kHolds{10};
   /// A cause that returns within this time has not ended.
   static constexpr std::chrono::seconds kReturnsWithin{60};
+  /// Ended records that are kept for recent().
+  static constexpr std::size_t kMostEnded = 100;
 
   /// Call it with each view, once that has its alerts. Adds the starts and ends to `events`, with
   /// the times at which they happened.
@@ -34,6 +37,10 @@ class CauseRecorder {
             std::vector<model::Event>& events);
   /// For ClusterView::causes.
   const model::RecordedCausesPtr& current() const { return current_; }
+  /// The current records and those that ended last, the oldest first. They change with current().
+  std::vector<model::RecordedCause> recent() const;
+  /// recent() has all records that began at this time or later.
+  WallTime complete_since() const { return complete_since_.value_or(WallTime::max()); }
   /// Because the cluster is no longer monitored.
   void end_all(const std::string& cluster, std::vector<model::Event>& events);
 
@@ -68,9 +75,12 @@ class CauseRecorder {
   /// False: the entry is over.
   bool advance(Entry& entry, const model::ClusterView& view, std::vector<model::Event>& events);
   void note_change(const Entry& entry);
+  void remember_ended(const model::RecordedCause& record);
   void publish();
 
   std::vector<Entry> entries_;
+  std::vector<model::RecordedCause> ended_;
+  std::optional<WallTime> complete_since_;
   model::RecordedCausesPtr current_;
   bool is_outdated_ = false;  ///< `current_`
   bool is_unsaved_ = false;

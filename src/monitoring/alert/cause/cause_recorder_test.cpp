@@ -89,6 +89,24 @@ TEST_F(CauseRecorderTest, RecordsStartAndEndWithTheirOwnTimes) {
   EXPECT_FALSE(recorder_.take_unsaved(at(900s).steady));
 }
 
+TEST_F(CauseRecorderTest, RemembersTheLastRecordsThatHaveEnded) {
+  const auto record_once = [this](Duration from) {
+    run(from, from + 10s, disk());
+    run(from + 11s, from + 11s);
+    run(from + 2min, from + 2min);
+  };
+  run(0s, 5s, disk());
+  run(6s, 6s);
+  EXPECT_THAT(recorder_.recent(), IsEmpty()) << "it was too brief";
+  for (std::size_t i = 1; i <= CauseRecorder::kMostEnded; ++i) record_once(i * 3min);
+  EXPECT_EQ(recorder_.recent().at(0).until, at(190s).wall);
+  EXPECT_EQ(recorder_.complete_since(), at(0s).wall);
+  record_once(10h);
+  EXPECT_EQ(recorder_.recent().size(), CauseRecorder::kMostEnded);
+  EXPECT_GT(recorder_.complete_since(), at(3min).wall);
+  EXPECT_LE(recorder_.complete_since(), recorder_.recent().at(0).since);
+}
+
 TEST_F(CauseRecorderTest, IgnoresAMomentAndBridgesAGap) {
   run(0s, 5s, disk());
   EXPECT_THAT(run(6s, 100s), IsEmpty());

@@ -119,6 +119,24 @@ TEST(CauseOf, ALostHostIsNotTheProcessThatStartsAfterItsReturn) {
   EXPECT_EQ(cause_of(down, records), &records.at(0));
 }
 
+TEST(CauseOf, FailuresThatSpanSeveralFaultsIsTheFaultOfTheMoment) {
+  const std::vector records{recorded({CauseKind::kMemberDown, {"m1"}, "process"}, -7s, 44s),
+                            recorded({CauseKind::kNetwork, {"m2"}}, 59s, 161s)};
+  const auto failures =
+      ref_of("etcdHighNumberOfFailedGRPCRequests", {}, kProblemBegan, kProblemBegan + 260s);
+  EXPECT_EQ(cause_of(failures, records, kProblemBegan + 43s), &records.at(0));
+  EXPECT_EQ(cause_of(failures, records, kProblemBegan + 90s), &records.at(1));
+}
+
+TEST(CauseOf, ALostQuorumNamesAllMembersThatWereDownAtTheMoment) {
+  const std::vector records{recorded({CauseKind::kMemberDown, {"m1"}, "process"}, 0s, 90s, {"0a"}),
+                            recorded({CauseKind::kMemberDown, {"m1", "m2"}}, 1s, 50s, {"0a"})};
+  const auto outage = ref_of("QuorumLost", {}, kProblemBegan, kProblemBegan + 90s, "0a");
+  EXPECT_EQ(cause_of(outage, records), &records.at(1));
+  EXPECT_EQ(cause_of(outage, records, kProblemBegan + 40s), &records.at(1));
+  EXPECT_EQ(cause_of(outage, records, kProblemBegan + 80s), &records.at(0));
+}
+
 TEST(CauseOf, FollowsTheMomentThatIsAskedAbout) {
   const std::vector records{recorded({CauseKind::kDisk, {"m1"}}, 0s, 5min, {"0a"}),
                             recorded({CauseKind::kCpu, {"m2"}}, 10min, 15min, {"0a"}),

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "alert/conclusion/entries.hpp"
+#include "alert/conclusion/incidents.hpp"
 #include "alert/conclusion/lead.hpp"
 #include "alert/conclusion/members.hpp"
 #include "alert/conclusion/urgency.hpp"
@@ -50,7 +51,7 @@ void order_alerts(const model::ClusterView& view, const model::ClusterView* prev
   if (is_unchanged)
     conclusion.alert_ranks = previous->conclusion.alert_ranks;
   else
-    conclusion.alert_ranks = rank_alerts(view, conclusion.alerts);
+    conclusion.alert_ranks = rank_alerts(view, *conclusion.alerts);
   conclusion.first_incident = ranked.named && !ranked.named->incident.empty()
                                   ? ranked.named->incident
                                   : incident_of_first_alert(view, *conclusion.alert_ranks);
@@ -60,13 +61,15 @@ void order_alerts(const model::ClusterView& view, const model::ClusterView* prev
 
 model::Conclusion conclude(const model::ClusterView& view, RankedView ranked,
                            std::optional<model::Lead> lead, std::span<const MetricLimit> limits,
-                           const model::ClusterView* previous) {
+                           const model::ClusterView* previous, const IncidentBook* incidents) {
   if (lead) explain_lead(view, ranked, *lead);
   const auto of_alerts = problems_of_alerts(view);
   model::Conclusion conclusion{.entries = status_entries(view, ranked),
                                .ended = ended_problem(view, ranked.problems),
-                               .alerts = alert_entries(of_alerts),
-                               .incidents = leads_of_incidents(view, ranked, of_alerts, lead)};
+                               .alerts = alert_entries(of_alerts, previous),
+                               .incident_leads = leads_of_incidents(view, ranked, of_alerts, lead)};
+  if (incidents != nullptr)
+    conclusion.incidents = summaries_of(*incidents, of_alerts, view.assessment.at.wall);
   find_worst(view, conclusion);
   order_alerts(view, previous, ranked, conclusion);
   conclusion.members = member_displays(view, of_alerts, limits);

@@ -6,6 +6,7 @@
 #include <span>
 
 #include "alert/headline/ranked_view.hpp"
+#include "alert/incident/incident_book.hpp"
 #include "alert/metric_limits.hpp"
 #include "model/cluster_view.hpp"
 
@@ -13,9 +14,11 @@ namespace etcdmon::alert {
 
 /// `view` is complete except for its conclusion. `lead`: see choose_lead(). What has not
 /// changed since `previous` is taken from there; nullptr: there is no earlier view.
+/// `incidents` is nullptr if none are kept.
 model::Conclusion conclude(const model::ClusterView& view, RankedView ranked,
                            std::optional<model::Lead> lead,
                            std::span<const MetricLimit> limits = {},
-                           const model::ClusterView* previous = nullptr);
+                           const model::ClusterView* previous = nullptr,
+                           const IncidentBook* incidents = nullptr);
 
 }  // namespace etcdmon::alert

@@ -1,6 +1,7 @@
 #include "alert/conclusion/entries.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include <fmt/format.h>
@@ -75,6 +76,22 @@ Problem worst_of_incident(const Problem& ended, const model::ClusterView& cluste
   return *worst;
 }
 
+std::optional<WallTime> end_in_list(const Problem& problem) {
+  return is_loss(problem) ? std::nullopt : problem.until;
+}
+
+bool are_entries_of(const model::AlertEntries& entries, std::span<const Problem> ranked,
+                    std::span<const std::size_t> leaders) {
+  return entries.size() == ranked.size() && std::ranges::all_of(entries, [&](const auto& item) {
+           const auto& [id, entry] = item;
+           const auto& problem = ranked[entry.place];
+           const auto leader = leaders[entry.place];
+           return problem.alert_id == id && entry.problem_ended_at == end_in_list(problem) &&
+                  (leader == entry.place ? entry.leader.empty()
+                                         : entry.leader == ranked[leader].alert_id);
+         });
+}
+
 }  // namespace
 
 std::vector<StatusEntry> status_entries(const model::ClusterView& cluster,
@@ -118,21 +135,25 @@ std::optional<EndedProblem> ended_problem(const model::ClusterView& cluster,
 
 std::vector<Problem> problems_of_alerts(const model::ClusterView& cluster) {
   std::vector<Problem> all;
+  all.reserve(std::min(cluster.alerts->size(), catalogue().size()));
   for (const auto& alert : *cluster.alerts) {
     if (find_rule(alert->rule) != nullptr) all.push_back(problem_of(*alert, &cluster));
   }
   auto [ranked, ended] = rank_problems(std::move(all), cluster.assessment.at.wall);
-  ranked.insert(ranked.end(), ended.begin(), ended.end());
+  std::ranges::move(ended, std::back_inserter(ranked));
   return std::move(ranked);
 }
 
-model::AlertEntries alert_entries(std::span<const Problem> ranked) {
+SharedValue<model::AlertEntries> alert_entries(std::span<const Problem> ranked,
+                                               const model::ClusterView* previous) {
   const auto leaders = leaders_of(ranked);
+  if (previous != nullptr && are_entries_of(*previous->conclusion.alerts, ranked, leaders))
+    return previous->conclusion.alerts;
   model::AlertEntries entries;
   for (std::size_t i = 0; i < ranked.size(); ++i) {
     auto& entry = entries[ranked[i].alert_id];
     entry.place = i;
-    if (!is_loss(ranked[i])) entry.problem_ended_at = ranked[i].until;
+    entry.problem_ended_at = end_in_list(ranked[i]);
     if (leaders[i] == i) continue;
     entry.leader = ranked[leaders[i]].alert_id;
     ++entries[entry.leader].related;

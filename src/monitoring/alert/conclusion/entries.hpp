@@ -19,6 +19,8 @@ std::optional<model::EndedProblem> ended_problem(const model::ClusterView& clust
 /// The problem of each alert of a built-in rule: the present ones, then the ended ones, each the
 /// worst first.
 std::vector<Problem> problems_of_alerts(const model::ClusterView& cluster);
-model::AlertEntries alert_entries(std::span<const Problem> ranked);
+/// Those of `previous` are shared if they are still right; nullptr: there is no earlier view.
+SharedValue<model::AlertEntries> alert_entries(std::span<const Problem> ranked,
+                                               const model::ClusterView* previous);
 
 }  // namespace etcdmon::alert

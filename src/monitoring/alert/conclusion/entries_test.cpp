@@ -115,7 +115,7 @@ TEST(EndedProblem, IsOneLineBelowAHealthyHeadline) {
     EXPECT_EQ(headline_of(cluster.view).text, "Healthy.");
     EXPECT_EQ(concluded(cluster.view).conclusion.ended.value().text, text);
     EXPECT_THAT(concluded(cluster.view).conclusion.entries, testing::IsEmpty());
-    EXPECT_TRUE(concluded(cluster.view).conclusion.alerts.begin()->second.problem_ended_at);
+    EXPECT_TRUE(concluded(cluster.view).conclusion.alerts->begin()->second.problem_ended_at);
     fill_database(cluster);
     EXPECT_FALSE(concluded(cluster.view).conclusion.ended) << "another problem needs attention";
   }
@@ -163,7 +163,7 @@ TEST(AlertEntries, FoldAFullDatabaseUnderItsAlarm) {
   cluster.fires("KnownBadVersion", Severity::kInfo).fires("PaymentQueue", Severity::kCritical);
   cluster.fires("CommitSlow", Severity::kInfo, "infra1")
       .fires("CommitSlow", Severity::kInfo, "infra2");
-  const auto entries = concluded(cluster.view).conclusion.alerts;
+  const auto entries = *concluded(cluster.view).conclusion.alerts;
   std::vector<std::string> leaders;
   for (const auto& alert : cluster.alerts) {
     const auto found = entries.find(alert->id);

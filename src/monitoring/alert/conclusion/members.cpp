@@ -131,7 +131,7 @@ MemberDisplay display_in_service(const ClusterView& view, const MemberAssessment
 
 // The worst problem of a warning or a critical alert that fires for the member. A present problem
 // comes before an ended one, and the ranking decides between equally severe ones.
-std::optional<Problem> worst_problem_of(const ClusterView& view, std::string_view member,
+std::optional<Problem> worst_problem_on(const ClusterView& view, std::string_view member,
                                         std::span<const Problem> of_alerts) {
   const auto counts = [&](std::string_view rule, std::string_view subject, Severity severity) {
     return severity > Severity::kInfo && subject == member &&
@@ -203,7 +203,7 @@ std::vector<MemberDisplay> member_displays(const ClusterView& view,
     auto display = display_without_service(view, member);
     if (!display) {
       display = display_in_service(view, member, measured.values);
-      if (const auto problem = worst_problem_of(view, member.name, of_alerts))
+      if (const auto problem = worst_problem_on(view, member.name, of_alerts))
         add_problem(*problem, *display);
     }
     display->exceeded = find_exceeded(limits, [&measured](model::Metric metric) {

@@ -8,9 +8,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "alert/conclusion/incidents.hpp"
 #include "alert/engine.hpp"
 #include "alert/headline/incident_summary.hpp"
 #include "alert/headline/names.hpp"
+#include "alert/headline/present_problems.hpp"
 #include "alert/testing/cluster_state.hpp"
 #include "alert/testing/concluded.hpp"
 #include "model/testing/states.hpp"
@@ -486,7 +488,7 @@ TEST(IncidentHeadline, SaysAfterTheEndWhatApplicationsNoticed) {
     for (const auto& [rule, subject] : alerts)
       end_effect(rule, cluster.scene.now.wall - 10min + lasted, incident.effect);
     incident.ended_at = cluster.scene.now.wall + 1h;
-    const auto found = summary_of(incident, {}, nullptr).headline;
+    const auto found = summary_of(incident).headline;
     EXPECT_EQ(found.text, text);
     EXPECT_EQ(found.impact, impact);
     EXPECT_EQ(name_of(found.level), name_of(level));
@@ -497,9 +499,8 @@ TEST(IncidentHeadline, SaysAfterTheEndWhatApplicationsNoticed) {
 TEST(IncidentHeadline, IsThatOfItsOwnAlerts) {
   ClusterState cluster;
   cluster.loses_quorum();
-  const std::vector firing{std::make_shared<const model::Alert>(
-      cluster.alert_of("etcdGRPCRequestsSlow", kWarning, "infra1"))};
-  EXPECT_EQ(summary_of(model::Incident{}, firing, &cluster.view).headline.text,
+  const auto firing = cluster.alert_of("etcdGRPCRequestsSlow", kWarning, "infra1");
+  EXPECT_EQ(summary_of(model::Incident{}, &firing, &cluster.view).headline.text,
             "Requests are slow.");
 }
 
@@ -515,13 +516,14 @@ TEST(Headline, SlowRequestsDoNotHideFailedOnes) {
     SCOPED_TRACE(std::string(first) + ", then " + second);
     const ClusterState cluster;
     model::Incident incident;
-    std::vector<model::AlertPtr> firing;
+    std::vector<Problem> firing;
     for (const auto* rule : {first, second}) {
-      firing.push_back(std::make_shared<const model::Alert>(cluster.alert_of(rule, kWarning, "a")));
-      add_effect(*firing.back(), incident.effect);
+      const auto alert = cluster.alert_of(rule, kWarning, "a");
+      firing.push_back(problem_of(alert, nullptr));
+      add_effect(alert, incident.effect);
     }
     EXPECT_EQ(incident.effect.rule, shown);
-    EXPECT_EQ(summary_of(incident, firing, nullptr).headline.text,
+    EXPECT_EQ(summary_of_open(incident, firing, {}).headline.text,
               headline_of(cluster.alert_of(shown, kWarning, "a"), nullptr).text);
   }
 }
@@ -533,8 +535,7 @@ TEST(IncidentHeadline, AnOutageEndsWithTheLastOfItsProblems) {
   for (const auto* member : {"infra1", "infra2"})
     add_effect(cluster.alert_of("AlarmNospace", kCritical, member, 9min), incident.effect);
   for (const auto ago : {2min, 5min}) end_effect("AlarmNospace", now - ago, incident.effect);
-  EXPECT_EQ(summary_of(incident, {}, nullptr).headline.impact,
-            "Applications could not write for 7 min.");
+  EXPECT_EQ(summary_of(incident).headline.impact, "Applications could not write for 7 min.");
 }
 
 TEST(IncidentHeadline, DoesNotCountTheTimeBetweenTwoOutages) {
@@ -545,7 +546,7 @@ TEST(IncidentHeadline, DoesNotCountTheTimeBetweenTwoOutages) {
     add_effect(cluster.alert_of("AlarmNospace", kCritical, "infra1", began), incident.effect);
     end_effect("AlarmNospace", now - began + 90s, incident.effect);
   }
-  const auto ended = summary_of(incident, {}, nullptr).headline;
+  const auto ended = summary_of(incident).headline;
   EXPECT_EQ(ended.impact, "Applications could not write for 3 min.");
   EXPECT_EQ(ended.since, now - 9min);
   EXPECT_EQ(ended.until, now - 90s);
@@ -573,7 +574,7 @@ TEST(IncidentHeadline, OfRelease020UsesTheTitle) {
       .title = "s3 of prod is down. The cluster still works, and can lose one more member.",
       .started_at = WallTime(1h),
       .ended_at = WallTime(2h)};
-  const auto found = summary_of(incident, {}, nullptr).headline;
+  const auto found = summary_of(incident).headline;
   EXPECT_EQ(found.text, "s3 of prod is down.");
   EXPECT_EQ(found.impact, "It lasted 1 h.");
 }

@@ -326,26 +326,8 @@ WallTime start_of(const model::Diagnosis& cause, const ClusterView& cluster) {
   return cluster.assessment.at.wall;
 }
 
-}  // namespace
-
-std::vector<Problem> reported_problems(const ClusterView& cluster) {
-  std::vector<Problem> problems;
-  std::vector<bool> reported(cluster.assessment.verdicts.size());
-  add_alerts(cluster, reported, problems);
-  add_verdicts(cluster, reported, problems);
-  return problems;
-}
-
-Problems problems_of(const ClusterView& cluster, const model::Diagnosis& cause) {
-  auto problems = reported_problems(cluster);
-  std::erase_if(problems, [](const Problem& problem) { return problem.is_planned; });
-  add_risk(cluster, problems);
-  if (cause.is_known() && cluster.assessment.healthy == true)
-    problems.emplace_back(problem_of(cause)).since = start_of(cause, cluster);
-  return rank_problems(std::move(problems), cluster.assessment.at.wall);
-}
-
-Problem problem_of(const model::Alert& alert, const ClusterView* cluster) {
+// What the alert says by itself.
+Problem stated_problem_of(const model::Alert& alert) {
   auto problem = problem_of(alert.rule, alert.subject, alert.severity, alert.pending_since);
   problem.alert_id = alert.id;
   problem.incident = alert.incident;
@@ -367,12 +349,40 @@ Problem problem_of(const model::Alert& alert, const ClusterView* cluster) {
   if (kind == ProblemKind::kFlapping && alert.cause && alert.cause->blocks &&
       std::ranges::count(alert.cause->members, alert.subject) > 0)
     problem.members = alert.cause->members;
+  return problem;
+}
+
+}  // namespace
+
+std::vector<Problem> reported_problems(const ClusterView& cluster) {
+  std::vector<Problem> problems;
+  std::vector<bool> reported(cluster.assessment.verdicts.size());
+  add_alerts(cluster, reported, problems);
+  add_verdicts(cluster, reported, problems);
+  return problems;
+}
+
+Problems problems_of(const ClusterView& cluster, const model::Diagnosis& cause) {
+  auto problems = reported_problems(cluster);
+  std::erase_if(problems, [](const Problem& problem) { return problem.is_planned; });
+  add_risk(cluster, problems);
+  if (cause.is_known() && cluster.assessment.healthy == true)
+    problems.emplace_back(problem_of(cause)).since = start_of(cause, cluster);
+  return rank_problems(std::move(problems), cluster.assessment.at.wall);
+}
+
+Problem problem_of(const model::Alert& alert, const ClusterView* cluster) {
+  auto problem = stated_problem_of(alert);
   if (cluster == nullptr) return problem;
   problem.otherwise = effect_of_others(*cluster);
-  auto present = problem;
-  add_state(alert.subject, *cluster, present);
-  problem.until = end_of(alert, present, *cluster);
-  if (!problem.until) return present;
+  add_state(alert.subject, *cluster, problem);
+  const auto until = end_of(alert, problem, *cluster);
+  if (!until) return problem;
+  // The present state of the cluster says nothing about a problem that is over.
+  const auto otherwise = problem.otherwise;
+  problem = stated_problem_of(alert);
+  problem.otherwise = otherwise;
+  problem.until = until;
   add_past_state(alert.member_state, problem);
   return problem;
 }

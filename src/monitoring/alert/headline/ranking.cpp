@@ -67,17 +67,25 @@ Problems rank_problems(std::vector<Problem> problems, WallTime now) {
     if (!is_loss(problem) || !problem.since) continue;
     if (const auto end = end_of_loss(problem, problems, now); end <= now) problem.until = end;
   }
-  std::ranges::stable_sort(problems, {}, &rank_of);
+  // A problem is large, and its rank takes several lookups.
+  std::vector<std::pair<Rank, std::size_t>> order;
+  order.reserve(problems.size());
+  for (const auto& problem : problems) order.emplace_back(rank_of(problem), order.size());
+  std::ranges::sort(order);
+  const auto has_ended = [now](const Problem& one) { return one.until && *one.until <= now; };
+  if (std::ranges::is_sorted(order, {}, &std::pair<Rank, std::size_t>::second) &&
+      std::ranges::none_of(problems, has_ended))
+    return {.present = std::move(problems), .ended = {}};
   Problems ranked;
-  for (auto& problem : problems) {
-    const bool has_ended = problem.until && *problem.until <= now;
-    (has_ended ? ranked.ended : ranked.present).push_back(std::move(problem));
-  }
+  ranked.present.reserve(problems.size());
+  for (const auto& [rank, i] : order)
+    (has_ended(problems[i]) ? ranked.ended : ranked.present).push_back(std::move(problems[i]));
   return ranked;
 }
 
 std::vector<std::size_t> leaders_of(std::span<const Problem> ranked) {
   std::vector<std::size_t> leaders;
+  leaders.reserve(ranked.size());
   for (std::size_t i = 0; i < ranked.size(); ++i) {
     std::size_t first = 0;
     while (first < i && !covers(ranked[first], ranked[i])) ++first;

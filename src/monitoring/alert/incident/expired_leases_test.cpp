@@ -35,7 +35,7 @@ TEST(ExpiredLeases, CountForTheStallBeforeThem) {
     book.put(alert, began);
     book.resolve(alert, ended);
     book.add_expired_leases(row.cluster, 30, ended.wall + row.after_end);
-    EXPECT_EQ(summary_of(*book.all().at(0), {}, nullptr, {}).headline.impact, row.impact)
+    EXPECT_EQ(summary_of(book.take_changes().at(0).incident).headline.impact, row.impact)
         << row.rule;
   }
 }

@@ -1,8 +1,6 @@
 #include "alert/incident/incident_book.hpp"
 
 #include <algorithm>
-#include <functional>
-#include <iterator>
 #include <tuple>
 #include <utility>
 
@@ -10,6 +8,7 @@
 
 #include "alert/headline/headline.hpp"
 #include "alert/headline/present_problems.hpp"
+#include "alert/incident/incident_cause.hpp"
 
 namespace etcdmon::alert {
 
@@ -52,6 +51,63 @@ bool keeps_cause(const Problem& current, const Problem& earlier, WallTime now) {
 
 }  // namespace
 
+IncidentIds IncidentBook::step(std::span<model::AlertEvent> events, const EngineState& alerts,
+                               Now now) {
+  forget_old(now);
+  for (const auto& event : events) {
+    if (event.alert.state == model::AlertState::kFiring) put(event.alert, now);
+    if (event.alert.state == model::AlertState::kResolved) resolve(event.alert, now);
+  }
+  update_built_in(alerts, now);
+  IncidentIds joined;
+  for (auto& event : events) {
+    auto& alert = event.alert;
+    const auto part = parts_.find(alert.id);
+    if (part == parts_.end() || alert.state == model::AlertState::kPending) continue;
+    alert.incident = part->second.incident;
+    changed_.insert(alert.incident);
+    if (part->second.problem.fires) joined.emplace(alert.id, alert.incident);
+  }
+  for (const auto& id : std::exchange(moved_, {})) joined.emplace(id, parts_.at(id).incident);
+  return joined;
+}
+
+// Only its events change the incident of a user's rule, and thousands of such alerts may fire.
+void IncidentBook::update_built_in(const EngineState& alerts, Now now) {
+  for (const auto& [cluster, ids] : built_in_) {
+    for (const auto& id : ids) {
+      const auto record = alerts.find(id);
+      if (record == alerts.end()) continue;
+      const auto& [alert, shown] = std::tie(record->second.alert, record->second.shown);
+      const bool has_changed = !shown || shown->cleared_at != alert.cleared_at;
+      if (has_changed && alert.state == model::AlertState::kFiring) update(alert, now);
+    }
+  }
+}
+
+void IncidentBook::find_causes(const EngineState& alerts, const CauseRecorder& causes) {
+  if (std::exchange(known_causes_, causes.current()) != causes.current()) {
+    for (const auto& [cluster, ids] : built_in_) {
+      for (const auto& id : ids) {
+        if (const auto& part = parts_.at(id); part.problem.fires)
+          unexplained_.insert(part.incident);
+      }
+    }
+  }
+  if (unexplained_.empty()) return;
+  const auto records = causes.recent();
+  for (const auto& id : std::exchange(unexplained_, {})) {
+    auto& incident = entries_.at(id).record.incident;
+    if (find_rule(incident.effect.rule) == nullptr) continue;
+    const auto first = alerts.find(incident.cause);
+    auto analysis = analysis_of(incident, first == alerts.end() ? nullptr : &first->second.alert,
+                                records, causes.complete_since());
+    if (incident.analysis == analysis) continue;
+    incident.analysis = std::move(analysis);
+    changed_.insert(id);
+  }
+}
+
 const IncidentRecord& IncidentBook::put(const model::Alert& alert, Now now) {
   forget_old(now);
   const auto known = parts_.find(alert.id);
@@ -90,7 +146,10 @@ const IncidentRecord& IncidentBook::put(const model::Alert& alert, Now now) {
     part.problem.confirmed_cause = earlier.problem.confirmed_cause;
   // A problem that returns continues: what began before its return may be its consequence.
   if (was_known) part.problem.since = std::min(part.problem.since, earlier.problem.since);
+  const auto worst_before = incident.effect.rule;
   add_effect(alert, incident.effect);
+  // The cause of the earlier problem stays in the timeline.
+  if (!worst_before.empty() && incident.effect.rule != worst_before) incident.analysis.reset();
   claim_outages(alert, incident);
   count_outage(alert, part, incident);
   const bool is_news = !was_part || (was_known && alert.severity > earlier.problem.severity);
@@ -156,7 +215,7 @@ JoinReason IncidentBook::reason_to_join(const std::string& known_id, const Probl
   if (reason != JoinReason::kReturns) return reason;
   // An ended problem may keep the incident open for longer than a problem can return to it.
   if (!incident.ended_at && !known.problem.fires && known.problem.until &&
-      *added.since - *known.problem.until > kReopens)
+      *added.since - *known.problem.until > kIncidentReopens)
     return JoinReason::kNone;
   // An incident keeps its headline and its cause, so a returning consequence does not continue it.
   const auto cause = parts_.find(incident.cause);
@@ -184,8 +243,10 @@ void IncidentBook::update(const model::Alert& alert, Now now) {
   if (known != parts_.end() && known->second.problem.fires) {
     auto& part = known->second.problem;
     part.until = alert.cleared_at;
-    if (auto current = part_of(alert); !keeps_cause(current, part, now.wall))
-      part.confirmed_cause = std::move(current.confirmed_cause);
+    if (alert.cause) {
+      if (auto current = part_of(alert); !keeps_cause(current, part, now.wall))
+        part.confirmed_cause = std::move(current.confirmed_cause);
+    }
     const auto& incident = entries_.at(known->second.incident).record.incident;
     const bool has_only_new_texts =
         part.severity == alert.severity &&
@@ -208,7 +269,7 @@ void IncidentBook::note_outage(const std::string& cluster, model::Outage outage)
   // An alert that fires counts its own outage.
   if (!outages || outages->ongoing_since) return;
   outages->add(outage);
-  note_change(incident.id);
+  changed_.insert(incident.id);
 }
 
 void IncidentBook::add_expired_leases(std::string_view cluster, std::int64_t leases,
@@ -229,7 +290,7 @@ void IncidentBook::add_expired_leases(std::string_view cluster, std::int64_t lea
   }
   if (last == nullptr) return;
   last->expired_leases += leases;
-  note_change(last->id);
+  changed_.insert(last->id);
 }
 
 // A member that flaps has often caused several short outages before its alert fires.
@@ -271,8 +332,10 @@ void IncidentBook::move(const std::string& alert_id, Part& part, Entry& to) {
   if (const auto old = entries_.find(part.incident); old != entries_.end()) {
     // An incident that has ended keeps its history.
     auto& left = old->second.record.incident;
-    if (!left.ended_at) std::erase(left.alerts, alert_id);
-    note_change(left.id);
+    if (!left.ended_at) {
+      std::erase(left.alerts, alert_id);
+      note_change(left.id);
+    }
   }
   part.incident = incident.id;
   if (std::ranges::find(incident.alerts, alert_id) == incident.alerts.end())
@@ -367,30 +430,18 @@ void IncidentBook::end(Entry& entry, Now now) {
   reopenable_.emplace(now.steady, incident.id);
 }
 
-void IncidentBook::end_missing(Now now) {
-  for (auto& [id, part] : parts_) part.is_restored = false;
-  for (auto& [id, entry] : entries_) {
-    if (entry.firing == 0) end(entry, now);
-  }
-}
-
 void IncidentBook::forget_old(Now now) {
-  while (!reopenable_.empty() && reopenable_.begin()->first + kReopens <= now.steady) {
-    const auto& incident = entries_.at(reopenable_.begin()->second).record.incident;
+  while (!reopenable_.empty() && reopenable_.begin()->first + kIncidentReopens <= now.steady) {
+    const auto entry = entries_.extract(reopenable_.extract(reopenable_.begin()).value().second);
+    const auto& incident = entry.mapped().record.incident;
     for (const auto& id : incident.alerts) {
       const auto part = parts_.find(id);
       if (part == parts_.end() || part->second.incident != incident.id) continue;
       parts_.erase(part);
       built_in_[incident.cluster].erase(id);
     }
-    ended_.emplace(*incident.ended_at, incident.id);
-    reopenable_.erase(reopenable_.begin());
-  }
-  while (ended_.size() > kMostEnded) {
-    const auto id = ended_.begin()->second;
-    ended_.erase(ended_.begin());
-    entries_.erase(id);
-    note_change(id);
+    changed_.erase(incident.id);
+    unexplained_.erase(incident.id);
   }
 }
 
@@ -399,78 +450,52 @@ const IncidentRecord* IncidentBook::of(std::string_view alert_id) const {
   return part == parts_.end() ? nullptr : &entries_.at(part->second.incident).record;
 }
 
-std::string IncidentBook::open_incident_of(std::string_view alert_id) const {
-  const auto* const found = of(alert_id);
-  return found == nullptr || found->incident.ended_at ? std::string() : found->incident.id;
-}
-
 const model::Incident* IncidentBook::find(std::string_view id) const {
   const auto found = entries_.find(id);
   return found == entries_.end() ? nullptr : &found->second.record.incident;
 }
 
-std::vector<const model::Incident*> IncidentBook::all() const {
-  std::vector<const model::Incident*> all;
-  all.reserve(entries_.size());
-  for (const auto& [id, entry] : entries_) all.push_back(&entry.record.incident);
-  std::ranges::sort(all, std::greater(), [](const model::Incident* incident) {
-    return std::tuple(!incident->ended_at, incident->started_at);
-  });
-  return all;
-}
-
-Result<void> IncidentBook::add_note(std::string_view id, model::IncidentNote note) {
-  const auto found = entries_.find(id);
-  if (found == entries_.end())
-    return Error{ErrorCode::kNotFound, fmt::format("there is no incident \"{}\"", id)};
-  auto& notes = found->second.record.incident.notes;
-  // An incident is acknowledged by acknowledging each of its alerts.
-  if (!notes.empty() && notes.back() == note) return {};
-  if (notes.size() >= kMostNotes)
-    return Error{ErrorCode::kResourceExhausted,
-                 fmt::format("incident {} has {} notes, which is the maximum", id, kMostNotes)};
-  notes.push_back(std::move(note));
-  note_change(found->first);
-  return {};
-}
-
-void IncidentBook::set_analysis(std::string_view id, model::IncidentAnalysis analysis) {
-  const auto found = entries_.find(id);
-  if (found == entries_.end()) return;
-  auto& known = found->second.record.incident.analysis;
-  if (known == analysis) return;
-  known = std::move(analysis);
-  note_change(found->first);
-}
-
 void IncidentBook::note_change(const std::string& id) {
   changed_.insert(id);
-  ++version_;
+  unexplained_.insert(id);
 }
 
-void IncidentBook::restore(std::vector<IncidentRecord> records) {
-  ++version_;
-  for (auto& record : records) {
-    const auto id = record.incident.id;
-    if (record.incident.ended_at) {
-      ended_.emplace(*record.incident.ended_at, id);
-    } else {
-      for (const auto& alert : record.incident.alerts)
-        parts_[alert] = {.incident = id, .is_restored = true};
-    }
-    entries_.insert_or_assign(id, Entry{.record = std::move(record)});
-  }
-}
-
-IncidentBook::Changes IncidentBook::take_changes() {
-  Changes changes;
-  for (const auto& id : changed_) {
-    auto& record = changes[id];
-    if (const auto found = entries_.find(id); found != entries_.end())
-      record = found->second.record;
-  }
-  changed_.clear();
+std::vector<IncidentRecord> IncidentBook::take_changes() {
+  std::vector<IncidentRecord> changes;
+  for (const auto& id : std::exchange(changed_, {})) changes.push_back(entries_.at(id).record);
   return changes;
+}
+
+std::vector<IncidentRecord> IncidentBook::open_incidents() const {
+  std::vector<IncidentRecord> open;
+  for (const auto& [id, entry] : entries_) {
+    if (!entry.record.incident.ended_at) open.push_back(entry.record);
+  }
+  return open;
+}
+
+void IncidentBook::restore(std::vector<IncidentRecord> open, EngineState& alerts, Now now) {
+  for (auto& record : open) {
+    const auto id = record.incident.id;
+    for (const auto& alert : record.incident.alerts)
+      parts_[alert] = {.incident = id, .is_restored = true};
+    entries_[id].record = std::move(record);
+  }
+  std::vector<model::Alert*> firing;
+  for (auto& [id, record] : alerts) {
+    if (record.alert.state == model::AlertState::kFiring) firing.push_back(&record.alert);
+  }
+  // The oldest alert opens the incident of those that release 0.1.0 saved without one.
+  std::ranges::stable_sort(firing, {}, [](const model::Alert* alert) {
+    return alert->firing_since.value_or(alert->pending_since);
+  });
+  for (const auto* const alert : firing) put(*alert, now);
+  for (auto* const alert : firing) alert->incident = parts_.at(alert->id).incident;
+  moved_.clear();
+  for (auto& [id, part] : parts_) part.is_restored = false;
+  for (auto& [id, entry] : entries_) {
+    if (entry.firing == 0) end(entry, now);
+  }
 }
 
 }  // namespace etcdmon::alert

@@ -1,49 +1,46 @@
-// alert/incident/incident_book.hpp: which alerts belong to one incident.
+// alert/incident/incident_book.hpp: which alerts belong to one incident, and what caused it.
 #pragma once
 
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "alert/cause/cause_recorder.hpp"
+#include "alert/engine_state.hpp"
+#include "alert/incident/incident_record.hpp"
 #include "alert/incident/join_reason.hpp"
 #include "base/clock.hpp"
-#include "base/result.hpp"
 #include "model/alert.hpp"
-#include "model/incident.hpp"
-#include "promql/label_matcher.hpp"
 
 namespace etcdmon::alert {
-
-/// An incident with what a restart must not forget.
-struct IncidentRecord {
-  model::Incident incident;
-  promql::Labels
-      opened_by;  ///< the labels of the alert that opened it: they decide its group of messages
-};
 
 /// An incident is a set of problems that share a cause, or of outages that overlap. An alert that
 /// begins to fire joins the incident to which it has the strongest JoinReason, or else opens one.
 ///
-/// Pure but for its state. Threads: the loop only.
+/// It belongs to one engine, and has the incidents that are open or can be reopened. Notes and the
+/// ended ones are in the IncidentList, which gets its changes.
+///
+/// Pure but for its state. Threads: one owner.
 class IncidentBook {
  public:
-  /// The same kind of problem continues an incident if it fires this soon after the end.
-  static constexpr std::chrono::minutes kReopens{10};
-  /// Ended incidents that are listed.
-  static constexpr std::size_t kMostEnded = 1'000;
-  /// Of one incident.
-  static constexpr std::size_t kMostNotes = 200;
+  /// Follows a step of the engine: its events, and its `alerts` after them. Sets Alert::incident in
+  /// the events, and returns the alerts for Engine::set_incidents().
+  IncidentIds step(std::span<model::AlertEvent> events, const EngineState& alerts, Now now);
+  /// Chooses the causes of the incidents for which something has changed. An incident keeps the one
+  /// that it has when it ends.
+  void find_causes(const EngineState& alerts, const CauseRecorder& causes);
+  /// The incidents that have changed since the last call, or whose alerts had an event.
+  std::vector<IncidentRecord> take_changes();
 
   /// The alert fires, or fires with another severity or text. If it fires anew for the next fault,
-  /// it
-  /// leaves its incident.
+  /// it leaves its incident.
   const IncidentRecord& put(const model::Alert& alert, Now now);
   /// The same for an alert that has fired before, and usually has only a new value.
   void update(const model::Alert& alert, Now now);
@@ -53,35 +50,16 @@ class IncidentBook {
   void note_outage(const std::string& cluster, model::Outage outage);
   /// They count for the last incident that slowed or stopped requests until shortly before `since`.
   void add_expired_leases(std::string_view cluster, std::int64_t leases, WallTime since);
-  /// Ids of alerts that belong to another incident since the last call: those of which the cause
-  /// has ended, and that the alert of the last put() explains.
-  std::vector<std::string> take_moved() { return std::exchange(moved_, {}); }
-  /// Of an alert that fires. nullptr: there is none.
+
+  /// Of an alert that fires, or has just resolved. nullptr: there is none.
   const IncidentRecord* of(std::string_view alert_id) const;
-
-  /// The id of the open incident that the alert belongs to. Empty: there is none.
-  std::string open_incident_of(std::string_view alert_id) const;
-
   /// By id. nullptr: unknown.
   const model::Incident* find(std::string_view id) const;
-  /// Open ones first, then the newest first. Valid until the next change.
-  std::vector<const model::Incident*> all() const;
-  /// Increases when all() changes.
-  std::uint64_t version() const { return version_; }
-
-  /// Errors: kNotFound: there is no such incident; kResourceExhausted: it has kMostNotes.
-  Result<void> add_note(std::string_view id, model::IncidentNote note);
-  /// Ignored if there is no such incident.
-  void set_analysis(std::string_view id, model::IncidentAnalysis analysis);
-
-  /// Before the first put(), which must follow for all alerts that still fire; then end_missing().
-  void restore(std::vector<IncidentRecord> records);
-  /// Ends incidents of which no alert fires any more.
-  void end_missing(Now now);
-
-  /// Since the last call, by id; nullopt: forgotten.
-  using Changes = std::map<std::string, std::optional<IncidentRecord>>;
-  Changes take_changes();
+  /// What a successor needs for restore().
+  std::vector<IncidentRecord> open_incidents() const;
+  /// Continues the `open` incidents from before a restart, and ends those of which none of the
+  /// `alerts` fires. Sets Alert::incident of all that fire.
+  void restore(std::vector<IncidentRecord> open, EngineState& alerts, Now now);
 
  private:
   struct Part {
@@ -115,17 +93,25 @@ class IncidentBook {
   void end(Entry& entry, Now now);
   void forget_old(Now now);
   void note_change(const std::string& id);
+  void update_built_in(const EngineState& alerts, Now now);
 
   std::map<std::string, Entry, std::less<>> entries_;  ///< by id
   Parts parts_;  ///< by alert id: those that fire, and those of incidents that can be reopened
   /// Ids of the alerts in `parts_` that built-in rules have raised, by cluster.
   std::map<std::string, std::set<std::string>> built_in_;
   std::set<std::pair<SteadyTime, std::string>> reopenable_;  ///< have just ended; by time
-  std::set<std::pair<WallTime, std::string>> ended_;         ///< for good; by time
   std::map<std::string, model::Outages> unclaimed_;          ///< without an incident; by cluster
-  std::set<std::string> changed_;
+  std::set<std::string> changed_;                            ///< for take_changes()
+  std::set<std::string> unexplained_;                        ///< for find_causes()
+  model::RecordedCausesPtr known_causes_;                    ///< at the last find_causes()
+  /// Ids of the alerts that have joined another incident in this step.
   std::vector<std::string> moved_;
-  std::uint64_t version_ = 0;
+};
+
+/// What the evaluation continues with after a restart.
+struct RestoredAlerts {
+  EngineState alerts{};
+  IncidentBook incidents{};
 };
 
 }  // namespace etcdmon::alert

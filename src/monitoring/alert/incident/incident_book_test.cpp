@@ -9,6 +9,7 @@
 #include "alert/engine.hpp"
 #include "alert/headline/headline.hpp"
 #include "alert/headline/incident_summary.hpp"
+#include "alert/routing/incident_list.hpp"
 #include "alert/rule.hpp"
 #include "alert/testing/concluded.hpp"
 #include "alert/testing/scene.hpp"
@@ -71,15 +72,17 @@ class Incidents : public testing::TestWithParam<BookCase> {};
 
 TEST_P(Incidents, JoinAlertsWithOneCause) {
   IncidentBook book;
+  IncidentList list;
   Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
   std::istringstream steps(GetParam().steps);
   for (std::string step; steps >> step;) {
     const auto took = step == "wait" ? 10min : 1min;
     if (step != "wait") play(book, step, now);
+    for (auto& record : book.take_changes()) list.put(std::move(record), now.wall);
     now.steady += took;
     now.wall += took;
   }
-  auto all = book.all();
+  auto all = list.all();
   std::ranges::sort(all, {}, [](const auto* incident) { return incident->started_at; });
   std::string text;
   for (const auto* incident : all) {
@@ -223,9 +226,7 @@ TEST(IncidentBook, TwoOpenIncidentsNeverShareAKey) {
   now = {now.steady + 20min, now.wall + 20min};
   play(book, "MemberUnreachable/a", now);
   std::vector<std::string> keys;
-  for (const auto* const incident : book.all()) {
-    if (!incident->ended_at) keys.push_back(incident->key);
-  }
+  for (const auto& record : book.open_incidents()) keys.push_back(record.incident.key);
   ASSERT_EQ(keys.size(), 2U);
   EXPECT_NE(keys[0], keys[1]);
 }
@@ -297,11 +298,12 @@ TEST(IncidentBook, HasTheTitleOfItsLastBadNews) {
   const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
   IncidentRecord saved;
   for (const auto& step : steps) {
-    if (step.restarts) (book = {}).restore({saved});
     auto alert = alert_of("shop", step.rule, "a", step.severity);
     alert.summary = step.summary;
+    EngineState firing{{alert.id, {.alert = alert}}};
+    if (step.restarts) (book = {}).restore({saved}, firing, now);
     book.update(alert, now);
-    for (const auto& [id, record] : book.take_changes()) saved = *record;
+    for (const auto& record : book.take_changes()) saved = record;
     EXPECT_EQ(book.of(alert.id)->incident.title, step.title) << step.summary;
     EXPECT_EQ(saved.incident.title, step.title) << step.summary;
   }
@@ -324,16 +326,14 @@ TEST(IncidentBook, HasTheDurationOfTheResolvedAlert) {
     for (int second = 0; second < 600; ++second, scene.advance(1s)) {
       if (second == 91) scene.assessment.verdicts.clear();
       if (second == 120 && row.reloads) engine.restore(engine.state());
-      for (const auto& event : engine.step(scene.now, scene.input())) {
-        last = event.alert;
-        if (last.resolved_at) book.resolve(last, scene.now);
-      }
-      for (const auto& [id, record] : engine.state()) book.update(record.alert, scene.now);
+      auto events = engine.step(scene.now, scene.input());
+      book.step(events, engine.state(), scene.now);
+      if (!events.empty()) last = events.back().alert;
     }
     EXPECT_THAT(last.summary, testing::EndsWith("It refused them for 1 min 30 s."));
     const auto* const impact = "Applications could not write for 1 min 30 s.";
     EXPECT_EQ(headline_of(last, nullptr).impact, impact);
-    EXPECT_EQ(summary_of(*book.all().at(0), {}, nullptr).headline.impact, impact);
+    EXPECT_EQ(summary_of(*book.find(last.incident)).headline.impact, impact);
   }
 }
 
@@ -342,10 +342,9 @@ TEST(IncidentBook, AnOutageKeepsItsHeadlineWhileItsAftermathFires) {
   const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
   for (const auto* const step : {"PrefixGrowth/p", "AlarmNospace/a!", "-AlarmNospace/a"})
     play(book, step, now);
-  const std::vector firing{std::make_shared<const model::Alert>(
-      alert_of("shop", "PrefixGrowth", "p", Severity::kWarning))};
-  const auto& incident = *book.all().at(0);
-  EXPECT_EQ(summary_of(incident, firing, nullptr).headline.text, "The database was full.");
+  const auto firing = alert_of("shop", "PrefixGrowth", "p", Severity::kWarning);
+  const auto incident = book.open_incidents().at(0).incident;
+  EXPECT_EQ(summary_of(incident, &firing).headline.text, "The database was full.");
   EXPECT_EQ(incident.severity, Severity::kCritical);
 }
 
@@ -370,46 +369,43 @@ TEST(IncidentBook, ARestartKeepsIncidents) {
   const auto risk = alert_of("shop", "QuorumAtRisk", "", Severity::kWarning);
   const auto backup = alert_of("shop", "BackupAge", "", Severity::kWarning);
   for (const auto& alert : {member, risk, backup}) before.put(alert, now);
-  std::vector<IncidentRecord> saved;
-  for (auto& [id, record] : before.take_changes()) saved.push_back(*record);
+  const auto saved = before.take_changes();
   EXPECT_TRUE(before.take_changes().empty());
+  EXPECT_EQ(before.open_incidents(), saved);
 
   IncidentBook after;
-  after.restore(saved);
-  EXPECT_EQ(after.put(risk, now).incident, before.of(risk.id)->incident);
-  after.end_missing(now);
+  EngineState firing{{risk.id, {.alert = risk}}};
+  after.restore(saved, firing, now);
+  EXPECT_EQ(after.of(risk.id)->incident, before.of(risk.id)->incident);
+  EXPECT_EQ(firing.at(risk.id).alert.incident, before.of(risk.id)->incident.id);
   EXPECT_FALSE(after.of(risk.id)->incident.ended_at);
   EXPECT_TRUE(after.find(before.of(backup.id)->incident.id)->ended_at);
 }
 
-TEST(IncidentBook, ForgetsTheOldestThatHaveEnded) {
-  IncidentBook book;
-  Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
-  for (std::size_t i = 0; i < IncidentBook::kMostEnded + 5; ++i) {
-    const auto alert = alert_of("shop", "Mine", std::to_string(i), Severity::kWarning);
-    book.put(alert, now);
-    book.resolve(alert, now);
-    now.steady += 1min;
-    now.wall += 1min;
-  }
-  now.steady += 10min;
-  book.put(alert_of("shop", "Mine", "", Severity::kWarning), now);
-  EXPECT_EQ(book.all().size(), IncidentBook::kMostEnded + 1);
-}
-
-TEST(IncidentBook, KeepsNotesUntilThereAreTooMany) {
+TEST(IncidentBook, ForgetsAnIncidentThatCannotBeReopened) {
   IncidentBook book;
   const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
-  const auto id = book.put(alert_of("shop", "Mine", "", Severity::kWarning), now).incident.id;
-  const model::IncidentNote note{.at = now.wall, .by = "ann", .text = "on it"};
-  EXPECT_TRUE(book.add_note(id, note));
-  EXPECT_TRUE(book.add_note(id, note));
-  EXPECT_EQ(book.find(id)->notes.size(), 1U) << "of several alerts at once";
-  for (std::size_t i = 1; i < IncidentBook::kMostNotes; ++i)
-    EXPECT_TRUE(book.add_note(id, {.at = now.wall, .by = "ann", .text = std::to_string(i)}));
-  EXPECT_EQ(book.add_note(id, note).error().code, ErrorCode::kResourceExhausted);
-  EXPECT_EQ(book.add_note("0d", note).error().code, ErrorCode::kNotFound);
-  EXPECT_EQ(book.take_changes().at(id)->incident.notes.size(), IncidentBook::kMostNotes);
+  const auto alert = alert_of("shop", "MemberUnreachable", "a", Severity::kWarning);
+  const auto id = book.put(alert, now).incident.id;
+  book.resolve(alert, now);
+  for (const auto later : {9min, 10min}) {
+    book.step({}, {}, {now.steady + later, now.wall + later});
+    EXPECT_EQ(book.find(id) != nullptr, later < kIncidentReopens);
+    EXPECT_EQ(book.of(alert.id) != nullptr, later < kIncidentReopens);
+  }
+}
+
+TEST(IncidentBook, TellsTheEngineOfAConsequenceThatHasMoved) {
+  IncidentBook book;
+  const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
+  for (const auto* const step : {"MemberUnreachable/a", "QuorumAtRisk", "-MemberUnreachable/a"})
+    play(book, step, now);
+  model::AlertEvent next{.alert = alert_of("shop", "MemberUnreachable", "b", Severity::kWarning)};
+  const auto joined = book.step({&next, 1}, {}, now);
+  const auto& incident = next.alert.incident;
+  EXPECT_THAT(incident, testing::StartsWith(next.alert.id));
+  EXPECT_EQ(joined, (IncidentIds{{next.alert.id, incident},
+                                 {fingerprint("shop", "QuorumAtRisk", ""), incident}}));
 }
 
 TEST(IncidentBook, ACauseExplainsNothingThatBeginsAfterItsEnd) {
@@ -442,7 +438,8 @@ TEST(IncidentBook, ACauseExplainsNothingThatBeginsAfterItsEnd) {
     auto effect = alert_of("shop", "HighLatency", row.slow_member, Severity::kWarning);
     effect.pending_since = *cause.cleared_at + row.later;
     book.put(effect, now);
-    EXPECT_EQ(book.all().size(), row.incidents) << row.later.count() << ", " << row.has_resolved;
+    EXPECT_EQ(book.take_changes().size(), row.incidents)
+        << row.later.count() << ", " << row.has_resolved;
   }
 }
 

@@ -57,7 +57,7 @@ struct DelayedEnd : RouterScene {
       if (!subject.empty()) labels["member_id"] = "1";
       found.labels = std::move(labels);
       found.pending_since = now.wall;
-      router.handle({model::AlertEvent::What::kFiring, found, now.wall}, now);
+      handle(model::AlertEvent::What::kFiring, found);
       run(40s);
       resolve(rule, subject);
       EXPECT_EQ(run(round == 0 ? 40s : 10s).size(), round == 0 ? 1U : 0U) << rule;

@@ -114,7 +114,7 @@ TEST(NotificationRouter, AnAcknowledgementLastsAsLongAsItsProblem) {
     (void)scene.run(20min);
     auto hidden = *scene.router.find_firing(id);
     hidden.evidence = model::Evidence::kHidden;
-    scene.router.update(hidden, scene.now);
+    scene.update(hidden);
     if (is_resolved) scene.resolve("QuotaSteps", "a");
     EXPECT_THAT(scene.run(24h), IsEmpty()) << is_resolved;
   }

@@ -77,7 +77,7 @@ TEST(IncidentMessages, GoodNewsNamesNoConsequenceOfAnOutageThatIsEnding) {
   scene.run(1min);
   auto ending = *scene.router.find_firing(outage);
   ending.evidence = model::Evidence::kEnding;
-  scene.router.update(ending, scene.now);
+  scene.update(ending);
   scene.resolve("MemberUnreachable", "a");
   ASSERT_THAT(scene.step(), ElementsAre(testing::StartsWith("slack resolved")));
   EXPECT_THAT(scene.last.notifications.at(0).remains, testing::IsEmpty());
@@ -407,7 +407,7 @@ TEST(IncidentMessages, CloseWhatRelease010OpenedForEachAlert) {
                                    old_group(scene, {size}, options.root.channels)}},
                        scene.now);
   for (const auto& alert : {quota, other, size})
-    scene.router.handle({model::AlertEvent::What::kFiring, alert, scene.now.wall}, scene.now);
+    scene.handle(model::AlertEvent::What::kFiring, alert);
   (void)scene.run(1min);
   std::vector<std::string> messages;
   scene.resolve("QuotaSteps", "a");
@@ -435,7 +435,7 @@ TEST(IncidentMessages, AfterAnUpgradePeopleReceiveNothingNew) {
   scene.router.restore({.groups = {old_group(scene, {quota, other}, options.root.channels), old}},
                        scene.now);
   for (const auto& alert : {quota, other, size})
-    scene.router.handle({model::AlertEvent::What::kFiring, alert, scene.now.wall}, scene.now);
+    scene.handle(model::AlertEvent::What::kFiring, alert);
   (void)scene.step();
   std::vector<std::string> messages;
   for (const auto& message : scene.last.notifications) {
@@ -463,12 +463,12 @@ TEST(IncidentMessages, TheEndSaysIfTheMemberHasLeft) {
     labels["member_id"] = to_hex(MemberId{11});
     alert.labels = labels;
     alert.pending_since = scene.now.wall;
-    scene.router.handle({model::AlertEvent::What::kFiring, alert, scene.now.wall}, scene.now);
+    scene.handle(model::AlertEvent::What::kFiring, alert);
     scene.step();
     scene.advance(5s);
     alert.state = model::AlertState::kResolved;
     alert.summary = "The cluster prod accepts writes again.";
-    scene.router.handle({model::AlertEvent::What::kResolved, alert, scene.now.wall}, scene.now);
+    scene.handle(model::AlertEvent::What::kResolved, alert);
     scene.router.note_removed_member("prod", MemberId{11});
     scene.advance(1min);
     scene.step();
@@ -488,7 +488,7 @@ TEST(IncidentMessages, DoNotRepeatTheTextOfAProblemThatIsNoLongerFound) {
   cut.evidence = model::Evidence::kEnding;
   cut.summary = "The cluster is not accepting writes.";
   cut.next = model::Advice{.text = "Repair the network."};
-  scene.router.update(cut, scene.now);
+  scene.update(cut);
   scene.fire("QuotaSteps");
   ASSERT_THAT(scene.step(),
               testing::ElementsAre(testing::EndsWith("QuotaSteps/infra1 Partition/")));

@@ -64,8 +64,8 @@ void NotificationRouter::name_remaining_problems(model::Notification& message) c
         (other.entry->is_known_to(message.channel) || !is_sent_to(*other.group, alert, message)))
       remaining.push_back(&alert);
   }
-  message.remains =
-      describe_remaining(std::move(remaining), previous_message(end.cluster, message.channel));
+  message.remains = describe_remaining(std::move(remaining),
+                                       previous_message(end.cluster, message.channel));
 }
 
 // The alerts of an incident may reach one pager through several groups.
@@ -81,7 +81,7 @@ void NotificationRouter::address(model::Notification& message, const RingingAler
   }
   for (const auto& cluster : clusters) {
     if (const auto found = groups_by_cluster_.find(cluster); found != groups_by_cluster_.end())
-      keys.insert(found->second.begin(), found->second.end());
+      keys.insert(found->second.keys.begin(), found->second.keys.end());
   }
   std::vector<NotificationGroup*> related;
   for (const auto& key : keys) {

@@ -13,6 +13,7 @@
 #include "alert/routing/route_filter.hpp"
 #include "alert/rule.hpp"
 #include "alert/rules/ended.hpp"
+#include "base/assert.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::alert {
@@ -142,7 +143,7 @@ void NotificationRouter::leave_group(FiringAlert& firing, const std::set<std::st
                                      const std::string& key, Now now) {
   const auto& id = firing.alert.id;
   auto& left = groups_.at(key).entries.at(id);
-  if (const auto* const incident = incidents_.of(id))
+  if (const auto* const incident = incidents_.find_record(firing.alert.incident))
     pages_.note_incident(groups_.at(key), left, incident->incident.key, options_);
   left.handed_to.clear();
   for (const auto& new_key : joined) {
@@ -174,6 +175,11 @@ void NotificationRouter::update(const model::Alert& alert, Now now) {
   const auto found = firing_.find(alert.id);
   if (found == firing_.end()) return;
   auto& firing = found->second;
+  // A consequence of a problem that has ended may belong to the incident of another one now.
+  if (!alert.incident.empty() && alert.incident != firing.alert.incident) {
+    firing.alert.incident = alert.incident;
+    rejoin_groups(firing, now);
+  }
   firing.alert.paused = alert.paused;
   firing.alert.returned_at = alert.returned_at;
   firing.alert.member_state = alert.member_state;
@@ -190,7 +196,6 @@ void NotificationRouter::update(const model::Alert& alert, Now now) {
   if (!turned && has_same_end && has_same_cause && shows_same(firing.alert) &&
       *alert.next == *firing.alert.next)
     return;
-  incidents_.update(alert, now);
   const auto copy_texts = [&alert](auto& shown) {
     shown.summary = alert.summary;
     shown.detail = alert.detail;
@@ -227,14 +232,10 @@ void NotificationRouter::rejoin_groups(FiringAlert& firing, Now now) {
           ? promql::Labels()
           : first_labels_of(groups_.at(*groups_before.begin()).entries.at(firing.alert.id),
                             *firing.alert.labels);
-  const auto& incident = incidents_.put(firing.alert, now);
+  const auto* const incident = incidents_.find_record(firing.alert.incident);
+  ETCDMON_ASSERT(incident != nullptr);
   for (const auto* route : routes_for(options_.root, *firing.alert.labels))
-    join_group(*route, incident, firing, now);
-  // Consequences of another problem that has ended belong to this one now.
-  for (const auto& id : incidents_.take_moved()) {
-    if (const auto moved = firing_.find(id); moved != firing_.end())
-      rejoin_groups(moved->second, now);
-  }
+    join_group(*route, *incident, firing, now);
   const auto joined = firing.groups;
   for (const auto& key : groups_before) {
     if (!joined.contains(key)) leave_group(firing, joined, key, now);
@@ -266,7 +267,7 @@ void NotificationRouter::join_group(const Route& route, const IncidentRecord& in
   }
   auto& entry = group.entries[alert.id];
   if (!is_new) pages_.note_incident(group, entry, incident.incident.key, options_);
-  if (find_rule(alert.rule) != nullptr) groups_by_cluster_[alert.cluster].insert(key);
+  if (find_rule(alert.rule) != nullptr) groups_by_cluster_[alert.cluster].keys.insert(key);
   for (auto& [channel, sent] : entry.sent) sent.end_shown = false;
   auto shown = to_notified(alert);
   shown.incident = incident.incident.key;
@@ -285,19 +286,21 @@ void NotificationRouter::resolve(const std::string& alert_id, Now now) {
   const auto firing = std::move(found->second);
   firing_.erase(found);
   pass_on_acknowledgement(firing.alert, now);
-  incidents_.resolve(firing.alert, now);
   for (const auto& key : firing.groups) {
     auto& entry = groups_.at(key).entries.at(alert_id);
     auto& shown = entry.alert;
     const bool has_text = firing.alert.state == AlertState::kResolved;
     shown.summary = has_text ? firing.alert.summary : forgotten_text(shown.rule, shown.cluster);
-    if (const auto* const record = incidents_.of(alert_id))
-      shown.summary += describe_total(firing.alert, record->incident, now);
+    if (const auto* const incident = incidents_.find(firing.alert.incident))
+      shown.summary += describe_total(firing.alert, *incident, now);
     shown.detail = has_text ? firing.alert.detail : std::string();
     shown.next = {};
     shown.resolved = true;
     shown.ends_at = now.wall;
     entry.end_refuted_at.reset();
+    if (const auto cluster = groups_by_cluster_.find(shown.cluster);
+        cluster != groups_by_cluster_.end())
+      cluster->second.may_have_ends = true;
     changed_groups_.insert(key);
     schedule(key, now.steady);
   }
@@ -308,16 +311,16 @@ void NotificationRouter::resolve(const std::string& alert_id, Now now) {
 
 void NotificationRouter::note_judgement(const std::string& cluster,
                                         const model::Assessment& assessment) {
-  if (const auto& since = assessment.outage_since)
-    incidents_.note_outage(cluster, {*since, assessment.at.wall});
-  const auto keys = groups_by_cluster_.find(cluster);
-  if (keys == groups_by_cluster_.end()) return;
+  const auto of_cluster = groups_by_cluster_.find(cluster);
+  if (of_cluster == groups_by_cluster_.end()) return;
   for (auto at = previous_messages_.lower_bound({cluster, {}});
        at != previous_messages_.end() && at->first.first == cluster; ++at)
     at->second.note_members(assessment);
-  for (const auto& key : keys->second) {
+  if (!std::exchange(of_cluster->second.may_have_ends, false)) return;
+  for (const auto& key : of_cluster->second.keys) {
     for (auto& [id, entry] : groups_.at(key).entries) {
       if (!entry.alert.resolved || entry.alert.cluster != cluster) continue;
+      of_cluster->second.may_have_ends = true;
       const bool is_refuted = refutes_end(assessment, entry.alert);
       entry.end_refuted_at = is_refuted ? std::optional(assessment.at.steady) : std::nullopt;
     }
@@ -346,9 +349,9 @@ void NotificationRouter::schedule(const std::string& group_key, SteadyTime at) {
 }
 
 void NotificationRouter::schedule_cluster(const std::string& cluster, Now now) {
-  const auto keys = groups_by_cluster_.find(cluster);
-  if (keys == groups_by_cluster_.end()) return;
-  for (const auto& key : keys->second) schedule(key, now.steady);
+  const auto of_cluster = groups_by_cluster_.find(cluster);
+  if (of_cluster == groups_by_cluster_.end()) return;
+  for (const auto& key : of_cluster->second.keys) schedule(key, now.steady);
 }
 
 void NotificationRouter::schedule_all(Now now) {
@@ -411,9 +414,9 @@ bool NotificationRouter::fires_elsewhere(const model::NotifiedAlert& alert,
 
 ClusterAlerts NotificationRouter::alerts_of(const std::string& cluster) const {
   ClusterAlerts alerts;
-  const auto keys = groups_by_cluster_.find(cluster);
-  if (keys == groups_by_cluster_.end()) return alerts;
-  for (const auto& key : keys->second) {
+  const auto of_cluster = groups_by_cluster_.find(cluster);
+  if (of_cluster == groups_by_cluster_.end()) return alerts;
+  for (const auto& key : of_cluster->second.keys) {
     const auto& group = groups_.at(key);
     for (const auto& [id, entry] : group.entries) {
       if (entry.alert.cluster != cluster || find_rule(entry.alert.rule) == nullptr) continue;
@@ -433,8 +436,8 @@ Contexts NotificationRouter::contexts_of(const NotificationGroup& group, Now now
     auto& context = contexts[id];
     context.muted = muted || is_muted_by_user(alert.labels, now.wall);
     context.is_consequence = inhibitor_.inhibited_by(alert.labels).has_value();
-    const auto* const record = incidents_.of(id);
-    context.is_cause = record != nullptr && record->incident.cause == id;
+    const auto* const incident = incidents_.find(alert.incident_id);
+    context.is_cause = incident != nullptr && incident->cause == id;
     // It may fire again in another group.
     context.is_end_refuted = alert.resolved && entry.end_refuted_at &&
                              now.steady - *entry.end_refuted_at < kJudgementCounts;
@@ -482,10 +485,10 @@ void NotificationRouter::step_group(const std::string& key, Now now, Step& step)
   std::ranges::move(result.messages, std::back_inserter(step.notifications));
   for (const auto& [id, entry] : group.entries) clusters.erase(entry.alert.cluster);
   for (const auto& cluster : clusters) {
-    const auto keys = groups_by_cluster_.find(cluster);
-    if (keys == groups_by_cluster_.end()) continue;
-    keys->second.erase(key);
-    if (keys->second.empty()) groups_by_cluster_.erase(keys);
+    const auto of_cluster = groups_by_cluster_.find(cluster);
+    if (of_cluster == groups_by_cluster_.end()) continue;
+    of_cluster->second.keys.erase(key);
+    if (of_cluster->second.keys.empty()) groups_by_cluster_.erase(of_cluster);
   }
   const bool is_finished = group.entries.empty();
   if (changed) step.changed[key] = is_finished ? std::nullopt : std::optional(group);
@@ -517,7 +520,7 @@ void NotificationRouter::restore(Saved saved, Now now) {
     const auto key = group.key;
     for (const auto& [id, entry] : group.entries) {
       if (find_rule(entry.alert.rule) != nullptr)
-        groups_by_cluster_[entry.alert.cluster].insert(key);
+        groups_by_cluster_[entry.alert.cluster].keys.insert(key);
       if (entry.alert.resolved) continue;
       auto& firing = firing_[id];
       firing.groups.insert(key);
@@ -551,7 +554,6 @@ void NotificationRouter::resolve_missing(const std::set<std::string>& active, No
   for (const auto& id : firing_ids()) {
     if (!active.contains(id)) resolve(id, now);
   }
-  incidents_.end_missing(now);
 }
 
 void NotificationRouter::reload(RoutingOptions options, Now now) {

@@ -7,18 +7,19 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <unordered_map>
 #include <utility>
 #include <vector>
 
-#include "alert/incident/incident_book.hpp"
 #include "alert/routing/acknowledgement_set.hpp"
 #include "alert/routing/alert_routing.hpp"
 #include "alert/routing/cluster_alerts.hpp"
 #include "alert/routing/due_groups.hpp"
 #include "alert/routing/group.hpp"
+#include "alert/routing/incident_list.hpp"
 #include "alert/routing/open_pages.hpp"
 #include "alert/routing/route.hpp"
 #include "alert/routing/silence_set.hpp"
@@ -41,17 +42,21 @@ class NotificationRouter {
   NotificationRouter(const NotificationRouter&) = delete;
   NotificationRouter& operator=(const NotificationRouter&) = delete;
 
-  /// After a restart, every alert that fires is passed here again as
-  /// kFiring, which causes no message for alerts that restore() knows.
+  /// Call it with IncidentBook::take_changes(), before the events of the same step.
+  void note_incidents(std::span<const IncidentRecord> changed, Now now) {
+    for (const auto& record : changed) incidents_.put(record, now.wall);
+  }
+  /// After a restart, every alert that fires is passed here again as kFiring, which causes no
+  /// message for alerts that restore() knows. Precondition: the incident of such an alert is known.
   void handle(const model::AlertEvent& event, Now now);
   /// The condition of a pending alert no longer holds.
   void forget_pending(const std::string& alert_id) { pending_.erase(alert_id); }
-  /// Call it after each judgement. Incidents also count outages that cause no alert, and a delayed
-  /// resolved notification is sent only while its text is true.
+  /// Call it after each judgement. A delayed resolved notification is sent only while its text is
+  /// true.
   void note_judgement(const std::string& cluster, const model::Assessment& assessment);
   /// Ends of its alerts that are not sent yet must not say that it works.
   void note_removed_member(const std::string& cluster, MemberId member);
-  /// New values and texts of an alert that fires, for later messages.
+  /// New values and texts of an alert that fires, for later messages, and its new incident.
   void update(const model::Alert& alert, Now now);
   /// Of the next step that the last handle() or update() of this alert had.
   void set_basis(const model::Alert& alert, const Basis& basis, Now now);
@@ -66,7 +71,7 @@ class NotificationRouter {
   struct Step {
     std::vector<model::Notification> notifications;
     GroupChanges changed;
-    IncidentBook::Changes incidents;
+    IncidentList::Changes incidents;
     AcknowledgementSet::Changes acknowledgements;
   };
   Step step(Now now);
@@ -84,19 +89,18 @@ class NotificationRouter {
   const Silence* find_silence(std::string_view id) const { return silences_.find(id); }
   /// Errors: kNotFound: no such alert fires.
   Result<void> acknowledge(Acknowledgement acknowledgement, Now now);
-  /// Errors: those of IncidentBook::add_note().
+  /// Errors: those of IncidentList::add_note().
   Result<void> add_note(std::string_view incident, model::IncidentNote note) {
     return incidents_.add_note(incident, std::move(note));
   }
-  void set_analysis(std::string_view incident, model::IncidentAnalysis analysis) {
-    incidents_.set_analysis(incident, std::move(analysis));
-  }
-  void add_expired_leases(std::string_view cluster, std::int64_t leases, WallTime since) {
-    incidents_.add_expired_leases(cluster, leases, since);
+  void set_outcome(std::string_view incident, IncidentOutcome outcome) {
+    incidents_.set_outcome(incident, std::move(outcome));
   }
   /// nullptr: no such alert fires. Valid until the next change.
   const model::Alert* find_firing(std::string_view alert_id) const;
-  const IncidentBook& incidents() const { return incidents_; }
+  /// The id of its incident. Empty: no such alert fires.
+  std::string incident_of(std::string_view alert_id) const;
+  const IncidentList& incidents() const { return incidents_; }
   const std::map<std::string, Acknowledgement>& acknowledgements() const {
     return acknowledgements_.all();
   }
@@ -150,7 +154,14 @@ class NotificationRouter {
     Basis basis{};
     SteadyTime basis_since{};
   };
+  /// The groups with built-in alerts of one cluster.
+  struct ClusterGroups {
+    std::set<std::string> keys;
+    bool may_have_ends = true;  ///< false: none of these alerts is resolved
+  };
 
+  /// nullptr: no such alert fires.
+  const IncidentRecord* record_of_alert(std::string_view alert_id) const;
   void rejoin_groups(FiringAlert& firing, Now now);
   void leave_group(FiringAlert& firing, const std::set<std::string>& joined, const std::string& key,
                    Now now);
@@ -189,13 +200,12 @@ class NotificationRouter {
   std::unordered_map<std::string, FiringAlert, IdHash, std::equal_to<>> firing_;
   std::set<std::string> pending_;                    ///< alert ids
   std::map<std::string, NotificationGroup> groups_;  ///< by key
-  /// Keys of the groups with built-in alerts, by cluster.
-  std::map<std::string, std::set<std::string>> groups_by_cluster_;
+  std::map<std::string, ClusterGroups> groups_by_cluster_;
   DueGroups due_;
   std::set<std::string> changed_groups_;  ///< since the last step
   /// By cluster and channel. Not saved.
   std::map<std::pair<std::string, std::string>, PreviousMessage> previous_messages_;
-  IncidentBook incidents_;
+  IncidentList incidents_;
   OpenPages pages_;
   SilenceSet silences_;
   AcknowledgementSet acknowledgements_;

@@ -41,7 +41,7 @@ TEST(NotificationRouter, IgnoresPendingAlerts) {
   RouterScene scene;
   auto pending = RouterScene::alert("SlowReads", "infra1");
   pending.state = AlertState::kPending;
-  scene.router.handle({AlertEvent::What::kPending, pending, scene.now.wall}, scene.now);
+  scene.handle(AlertEvent::What::kPending, pending);
   EXPECT_THAT(scene.run(1h), IsEmpty());
 }
 

@@ -99,13 +99,13 @@ Result<void> NotificationRouter::acknowledge(Acknowledgement acknowledgement, No
     changed_groups_.insert(key);
     schedule(key, now.steady);
   }
-  if (const auto* const record = incidents_.of(acknowledgement.alert_id)) {
+  if (const auto* const record = record_of_alert(acknowledgement.alert_id)) {
     // It covers the incident as it is now, and not as it was at its worst.
     auto& impact = acknowledgement.impact.emplace(model::Impact::kNone);
     auto& severity = acknowledgement.severity.emplace(model::Severity::kInfo);
     for (const auto& id : record->incident.alerts) {
       const auto* const alert = find_firing(id);
-      if (alert == nullptr || incidents_.of(id) != record) continue;
+      if (alert == nullptr || record_of_alert(id) != record) continue;
       severity = std::max(severity, alert->severity);
       if (alert->evidence == model::Evidence::kFound && alert->severity > model::Severity::kInfo)
         impact = std::max(impact, impact_of(alert->rule, alert->subject));
@@ -125,7 +125,7 @@ void NotificationRouter::pass_on_acknowledgement(const model::Alert& ended, Now 
   auto removed = acknowledgements_.remove(ended.id);
   if (!removed) return;
   auto& acknowledgement = *removed;
-  const auto* const record = incidents_.of(ended.id);
+  const auto* const record = incidents_.find_record(ended.incident);
   if (record == nullptr || !acknowledgement.active(now.wall)) return;
   const auto impact = acknowledgement.impact.value_or(impact_of(ended.rule, ended.subject));
   for (const auto& id : record->incident.alerts) {
@@ -148,13 +148,13 @@ const Acknowledgement* NotificationRouter::acknowledgement_for(const std::string
   };
   if (const auto* const own = active_for(alert_id)) return own;
   const auto firing = firing_.find(alert_id);
-  const auto* const record = incidents_.of(alert_id);
+  const auto* const record = record_of_alert(alert_id);
   if (firing == firing_.end() || firing->second.groups.empty() || record == nullptr) return nullptr;
   const auto& entry = groups_.at(*firing->second.groups.begin()).entries.at(alert_id);
   for (const auto& id : record->incident.alerts) {
     const auto* const acknowledgement = active_for(id);
     const auto* const acknowledged = find_firing(id);
-    if (acknowledgement != nullptr && acknowledged != nullptr && incidents_.of(id) == record &&
+    if (acknowledgement != nullptr && acknowledged != nullptr && record_of_alert(id) == record &&
         is_covered_by(*acknowledgement, *acknowledged, record->incident, entry.alert,
                       &firing->second.alert))
       return acknowledgement;
@@ -166,7 +166,7 @@ void NotificationRouter::add_acknowledgements(const NotificationGroup& group, No
                                               Contexts& contexts) const {
   for (const auto& [id, acknowledgement] : acknowledgements()) {
     const auto acknowledged = firing_.find(id);
-    const auto* const record = incidents_.of(id);
+    const auto* const record = record_of_alert(id);
     if (!acknowledgement.active(now.wall) || acknowledged == firing_.end() || record == nullptr)
       continue;
     const auto& alert = acknowledged->second.alert;

@@ -13,6 +13,16 @@ const model::Alert* NotificationRouter::find_firing(std::string_view alert_id) c
   return found == firing_.end() ? nullptr : &found->second.alert;
 }
 
+std::string NotificationRouter::incident_of(std::string_view alert_id) const {
+  const auto* const alert = find_firing(alert_id);
+  return alert == nullptr ? std::string() : alert->incident;
+}
+
+const IncidentRecord* NotificationRouter::record_of_alert(std::string_view alert_id) const {
+  const auto* const alert = find_firing(alert_id);
+  return alert == nullptr ? nullptr : incidents_.find_record(alert->incident);
+}
+
 std::vector<model::NotifiedAlert> NotificationRouter::firing_on(const std::string& channel) const {
   std::vector<model::NotifiedAlert> all;
   const auto filter = options_.filter_of(channel);

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "alert/engine.hpp"
+#include "alert/incident/incident_book.hpp"
 #include "alert/routing/notification_router.hpp"
 
 namespace etcdmon::alert {
@@ -23,6 +24,19 @@ inline RoutingOptions to_slack() {
   RoutingOptions options;
   options.root.channels = {"slack"};
   return options;
+}
+
+/// Passes an event to the router, once `book` has chosen its incident.
+inline void assign_and_route(model::AlertEvent event, IncidentBook& book,
+                             NotificationRouter& router, Now now) {
+  const auto joined = book.step({&event, 1}, {}, now);
+  router.note_incidents(book.take_changes(), now);
+  router.handle(event, now);
+  for (const auto& [id, incident] : joined) {
+    auto alert = *router.find_firing(id);
+    alert.incident = incident;
+    router.update(alert, now);
+  }
 }
 
 struct RouterScene {
@@ -44,12 +58,20 @@ struct RouterScene {
                                   {"subject", subject}};
     return alert;
   }
+  void handle(model::AlertEvent::What what, const model::Alert& alert) {
+    assign_and_route({what, alert, now.wall}, book, router, now);
+  }
+  void update(const model::Alert& alert) {
+    book.update(alert, now);
+    router.note_incidents(book.take_changes(), now);
+    router.update(alert, now);
+  }
   std::string fire(const std::string& rule, const std::string& subject = "infra1",
                    model::Severity severity = model::Severity::kWarning) {
     auto found = alert(rule, subject, severity);
     const auto* const known = router.find_firing(found.id);
     found.pending_since = known == nullptr ? now.wall : known->pending_since;
-    router.handle({model::AlertEvent::What::kFiring, found, now.wall}, now);
+    handle(model::AlertEvent::What::kFiring, found);
     return found.id;
   }
   void resolve(const std::string& rule, const std::string& subject = "infra1") {
@@ -58,7 +80,7 @@ struct RouterScene {
       found.pending_since = known->pending_since;
     found.state = model::AlertState::kResolved;
     found.resolved_at = now.wall;
-    router.handle({model::AlertEvent::What::kResolved, found, now.wall}, now);
+    handle(model::AlertEvent::What::kResolved, found);
   }
   // Adds a silence for `matcher`.
   Result<Silence> silence(const std::string& matcher, Duration lasts) {
@@ -103,6 +125,7 @@ struct RouterScene {
     return lines;
   }
 
+  IncidentBook book;
   NotificationRouter router;
   NotificationRouter::Step last;
   Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};

@@ -350,6 +350,13 @@ model::MemberView MemberMetrics::view(Now now,
   return view;
 }
 
+// etcd accepts no connections some time before it reaches its limit.
+bool MemberMetrics::may_lack_descriptors(SteadyTime now) const {
+  const auto open = page_.view.values.get(model::Metric::kOpenFds);
+  const auto most = page_.view.values.get(model::Metric::kMaxFds);
+  return is_page_fresh(now) && open && most && 2 * *open > *most;
+}
+
 std::size_t MemberMetrics::memory_bytes() const {
   std::size_t bytes = sizeof(MemberMetrics) - sizeof(PageReader) - sizeof(Digest) -
                       sizeof(series::MemberSeries) + reader_.memory_bytes() +

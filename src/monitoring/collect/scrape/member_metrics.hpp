@@ -80,6 +80,8 @@ class MemberMetrics {
 
   /// The metrics at `now`. Rates and quantiles are computed once for each page, not here.
   model::MemberView view(Now now, const std::optional<model::StatusSample>& status) const;
+  /// Whether it uses over half of its file descriptors, by a page that is not stale.
+  bool may_lack_descriptors(SteadyTime now) const;
 
   /// Of the last page.
   const std::optional<model::MetricsFacts>& facts() const { return page_.facts; }

@@ -1,8 +1,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "alert/engine_state.hpp"
-#include "insight/incident/recorded_cause.hpp"
 #include "insight/incident/timeline.hpp"
 #include "insight/incident/times.hpp"
 
@@ -41,115 +39,8 @@ store::EventLogEntry event(Duration after, std::string type, std::string subject
           .text = std::move(text)};
 }
 
-using model::CauseKind;
-using model::Certainty;
-using model::RecordedCause;
-
-// It explains the lost quorum, unless `alert` is given. Its text is the name of its kind.
-RecordedCause record_of(CauseKind kind, Certainty certainty, Duration since,
-                        std::optional<Duration> until = {}, const std::string& alert = {}) {
-  return {.diagnosis = {.kind = kind,
-                        .text = std::string(name_of(kind)),
-                        .certainty = certainty,
-                        .culprit = kind == CauseKind::kDisk ? "stall" : ""},
-          .since = kOutageBegan + since,
-          .until = until ? std::optional(kOutageBegan + *until) : std::nullopt,
-          .alerts = {alert.empty() ? alert::fingerprint("ledger", "QuorumLost", "") : alert}};
-}
-
-model::Incident diagnosed_outage() {
+TEST(IncidentCause, EndsAtTheLatestWithItsProblem) {
   auto incident = quorum_lost();
-  incident.alerts.push_back(alert::fingerprint("ledger", "QuorumLost", ""));
-  return incident;
-}
-
-TEST(IncidentCause, IsTheRecordOfItsProblem) {
-  using enum CauseKind;
-  using enum Certainty;
-  const struct {
-    const char* name;
-    std::vector<RecordedCause> records;
-    const char* expected;
-  } table[] = {
-      {"none", {}, ""},
-      {"it cannot stop a cluster", {record_of(kWatcher, kLikely, 0s, {}, "ff")}, ""},
-      {"of an earlier outage", {record_of(kDisk, kLikely, -9min, -4min)}, ""},
-      {"after the problem", {record_of(kDisk, kLikely, 11min)}, ""},
-      {"of another of its alerts", {record_of(kDisk, kLikely, -1min, {}, "0a")}, "disk"},
-      {"its own first",
-       {record_of(kDisk, kLikely, -1min, {}, "0a"), record_of(kMemberDown, kCertain, 0s)},
-       "member_down"},
-      {"the first", {record_of(kDisk, kLikely, 0s, 1min), record_of(kCpu, kLikely, 2min)}, "disk"},
-      {"not a first guess",
-       {record_of(kDisk, kLikely, 0s, 20s), record_of(kCpu, kLikely, 21s, 5min)},
-       "cpu"},
-      {"not a last guess",
-       {record_of(kDisk, kLikely, 0s, 40s), record_of(kCpu, kLikely, 41s, 55s)},
-       "disk"},
-      {"more evidence", {record_of(kCpu, kPossible, 0s), record_of(kDisk, kLikely, 1min)}, "disk"},
-      {"why it stopped",
-       {record_of(kMemberDown, kCertain, 0s), record_of(kMemory, kLikely, 1min)},
-       "memory"},
-      {"not how it returned",
-       {record_of(kMemberDown, kLikely, 0s, 1min), record_of(kSnapshot, kCertain, 1min)},
-       "member_down"},
-      {"not a symptom", {record_of(kLeader, kLikely, 0s), record_of(kCpu, kPossible, 9s)}, "cpu"}};
-  auto incident = diagnosed_outage();
-  incident.effect.until = kOutageBegan + 10min;
-  for (const auto& row : table) {
-    const auto found = recorded_cause_of(incident, row.records);
-    EXPECT_EQ(found ? found->diagnosis.text : "", row.expected) << row.name;
-  }
-
-  incident.effect.rule = "AlarmNospace";
-  const std::vector repaired{record_of(kDatabase, kPossible, 0s, 1min),
-                             record_of(kDatabase, kLikely, 1min)};
-  EXPECT_EQ(recorded_cause_of(incident, repaired).value().since, kOutageBegan);
-}
-
-TEST(IncidentCause, NamesAllLostMembersAfterTheQuorumHasReturned) {
-  std::vector records{record_of(CauseKind::kMemberDown, Certainty::kLikely, 0s),
-                      record_of(CauseKind::kMemberDown, Certainty::kCertain, 2s, 3min)};
-  records[0].diagnosis.members = {"m3"};
-  records[1].diagnosis.members = {"m2", "m3"};
-  auto incident = diagnosed_outage();
-  const auto members = [&] {
-    return recorded_cause_of(incident, records).value_or(RecordedCause{}).diagnosis.members;
-  };
-  incident.outages = model::Outages{.ongoing_since = kOutageBegan};
-  EXPECT_THAT(members(), ElementsAre("m3")) << "m2 is back, but the quorum is not";
-  incident.outages = model::Outages{.ended = {{kOutageBegan, kOutageBegan + 3min}}};
-  EXPECT_THAT(members(), ElementsAre("m2", "m3")) << "the alert waits to resolve";
-  incident.effect.until = kOutageBegan + 3min;
-  records[0].until = kOutageBegan + 201s;
-  EXPECT_THAT(members(), ElementsAre("m2", "m3"));
-  records[1].since = kOutageBegan + 2min;
-  EXPECT_THAT(members(), ElementsAre("m3")) << "the quorum was lost long before m2 stopped";
-}
-
-TEST(IncidentCause, StaysIfTheEventLogHasLostIt) {
-  auto incident = diagnosed_outage();
-  incident.analysis.emplace().cause = record_of(CauseKind::kDisk, Certainty::kLikely, 0s).diagnosis;
-  const std::vector later{record_of(CauseKind::kCpu, Certainty::kLikely, 1min, 2min)};
-  EXPECT_EQ(recorded_cause_of(incident, later).value().diagnosis.text, "disk");
-}
-
-TEST(IncidentCause, FollowsTheEvidenceWhileTheProblemLasts) {
-  auto incident = diagnosed_outage();
-  const std::vector records{record_of(CauseKind::kDisk, Certainty::kLikely, 0s, 5min),
-                            record_of(CauseKind::kCpu, Certainty::kLikely, 5min)};
-  EXPECT_EQ(recorded_cause_of(incident, records).value().diagnosis.text, "cpu");
-  incident.effect.until = kOutageBegan + 10min;
-  EXPECT_EQ(recorded_cause_of(incident, records).value().diagnosis.text, "disk");
-}
-
-TEST(IncidentCause, IsCurrentOnlyWhileItIsFound) {
-  auto incident = diagnosed_outage();
-  std::vector records{record_of(CauseKind::kDisk, Certainty::kLikely, 0s, 1min)};
-  EXPECT_EQ(recorded_cause_of(incident, records).value().until, kOutageBegan + 1min);
-  records.push_back(record_of(CauseKind::kDisk, Certainty::kLikely, 5min));
-  EXPECT_EQ(recorded_cause_of(incident, records).value().until, std::nullopt) << "it has returned";
-
   incident.analysis.emplace();
   EXPECT_EQ(end_of_cause(incident), std::nullopt);
   incident.effect.until = kOutageBegan + 9min;
@@ -175,17 +66,6 @@ TEST(IncidentEnd, IsTheLastChangeBeforeIt) {
   EXPECT_EQ(find_end(incident, {event(10min, "member_up", "m2", "m2 answers again.")}), "");
   incident.effect.since = kOutageBegan + 20min - 10s;
   EXPECT_EQ(find_end(incident, {up}), "") << "it happened before the problem";
-}
-
-TEST(IncidentCause, OfAnEarlierOutageDoesNotExplainTheNextOne) {
-  auto incident = diagnosed_outage();
-  const auto ended = record_of(CauseKind::kDatabase, Certainty::kLikely, 0s, 1min);
-  incident.outages->ongoing_since = kOutageBegan;
-  EXPECT_FALSE(is_of_earlier_outage(ended, incident));
-  incident.outages = {.ended = {{kOutageBegan, kOutageBegan + 1min}},
-                      .ongoing_since = kOutageBegan + 3min};
-  EXPECT_TRUE(is_of_earlier_outage(ended, incident));
-  EXPECT_FALSE(is_of_earlier_outage(record_of(CauseKind::kDisk, Certainty::kLikely, 0s), incident));
 }
 
 std::vector<std::string> lines_of(const model::Incident& incident, const IncidentLogs& logs) {

@@ -42,4 +42,11 @@ IncidentTimes times_of(const model::Incident& incident, WallTime now,
   return times;
 }
 
+std::optional<WallTime> end_of_cause(const model::Incident& incident) {
+  if (incident.analysis && incident.analysis->cause_until) return incident.analysis->cause_until;
+  const auto& until = incident.effect.until;
+  const bool began_later = incident.analysis && incident.analysis->cause_since > until;
+  return until && !began_later ? until : incident.ended_at;
+}
+
 }  // namespace etcdmon::insight

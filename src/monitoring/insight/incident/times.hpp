@@ -26,4 +26,7 @@ struct IncidentTimes {
 IncidentTimes times_of(const model::Incident& incident, WallTime now,
                        std::optional<WallTime> notified_at = {});
 
+/// When the stored cause ended, at the latest with the problem; nullopt: it is current.
+std::optional<WallTime> end_of_cause(const model::Incident& incident);
+
 }  // namespace etcdmon::insight

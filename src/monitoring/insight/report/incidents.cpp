@@ -6,7 +6,6 @@
 
 #include <fmt/format.h>
 
-#include "insight/incident/recorded_cause.hpp"
 #include "insight/incident/times.hpp"
 #include "insight/report/parts.hpp"
 #include "model/texts.hpp"

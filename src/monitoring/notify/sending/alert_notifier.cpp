@@ -1,6 +1,7 @@
 #include "notify/sending/alert_notifier.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <memory>
 #include <tuple>
 #include <utility>
@@ -31,29 +32,31 @@ bool is_kept_current(const model::Alert& alert, const alert::EngineState& state)
   return state.size() <= kMostValuesAtOnce || alert::find_rule(alert.rule) != nullptr;
 }
 
-alert::IncidentIds new_incidents(const alert::EngineState& state,
-                                 const alert::IncidentBook& incidents) {
-  alert::IncidentIds found;
-  for (const auto& [id, record] : state) {
-    // An alert stays in its incident while it fires.
-    if (record.alert.state != model::AlertState::kFiring || !record.alert.incident.empty())
-      continue;
-    if (auto incident = incidents.open_incident_of(id); !incident.empty())
-      found.emplace(id, std::move(incident));
-  }
-  return found;
-}
-
 template <class T>
 void add_record(T value, store::Change& change) {
   auto shared = std::make_shared<const T>(std::move(value));
   change.render.emplace_back([shared = std::move(shared)] { return record_of(*shared); });
 }
 
-// The engine that the alert belongs to.
+// The engine that an alert of this rule belongs to.
+std::string owner_of(const std::string& cluster, std::string_view rule) {
+  const bool is_own = cluster == alert::kThisMonitor && alert::is_about_monitor(rule);
+  return is_own ? AlertNotifier::kNoCluster : cluster;
+}
+
 std::string owner_of(const model::Alert& alert) {
-  const bool is_own = alert.cluster == alert::kThisMonitor && alert::is_about_monitor(alert.rule);
-  return is_own ? AlertNotifier::kNoCluster : alert.cluster;
+  return owner_of(alert.cluster, alert.rule);
+}
+
+std::vector<alert::IncidentRecord> open_incidents_of(const AlertNotifier::Saved& saved,
+                                                     const auto& is_owner) {
+  std::vector<alert::IncidentRecord> open;
+  for (const auto& record : saved.incidents) {
+    const auto& incident = record.incident;
+    if (!incident.ended_at && is_owner(owner_of(incident.cluster, incident.effect.rule)))
+      open.push_back(record);
+  }
+  return open;
 }
 
 }  // namespace
@@ -73,7 +76,8 @@ Result<AlertNotifier::Saved> AlertNotifier::Saved::read(store::StateStore& store
   ETCDMON_TRY(saved.groups, store.load(store::Kind::kGroup));
   ETCDMON_TRY(saved.silences, store.load(store::Kind::kSilence));
   ETCDMON_TRY(saved.acknowledgements, store.load(store::Kind::kAcknowledgement));
-  ETCDMON_TRY(saved.incidents, store.load(store::Kind::kIncident));
+  ETCDMON_TRY(const auto incidents, store.load(store::Kind::kIncident));
+  ETCDMON_TRY(saved.incidents, parse_incidents(incidents));
   ETCDMON_TRY(const auto marks, store::load_run_marks(store));
   saved.running_until = marks.running_until;
   ETCDMON_TRY(const auto others, store.load(store::Kind::kMonitor));
@@ -107,11 +111,21 @@ Result<AlertNotifier::Saved::Alerts> AlertNotifier::Saved::parse_alerts(
   return alerts;
 }
 
-alert::EngineState AlertNotifier::load_alerts(const Saved& saved, const std::string& cluster) {
+Result<std::vector<alert::IncidentRecord>> AlertNotifier::Saved::parse_incidents(
+    const std::vector<store::Record>& records) {
+  std::vector<alert::IncidentRecord> incidents;
+  for (const auto& record : records) {
+    ETCDMON_TRY(auto incident, parse_incident(record));
+    incidents.push_back(std::move(incident));
+  }
+  return incidents;
+}
+
+alert::RestoredAlerts AlertNotifier::load_alerts(const Saved& saved, const std::string& cluster) {
   const auto now = clock_.now();
-  alert::EngineState state;
   const auto found = saved.alerts.find(cluster);
-  if (found == saved.alerts.end()) return state;
+  if (found == saved.alerts.end()) return {};
+  alert::EngineState state;
   for (const auto& alert : found->second) {
     // The wall clock may have been set back since.
     const auto waited = std::max(now.wall - alert.pending_since, Duration::zero());
@@ -128,10 +142,24 @@ alert::EngineState AlertNotifier::load_alerts(const Saved& saved, const std::str
     // The wait for a higher severity starts again.
     for (std::size_t s = 0; s <= static_cast<std::size_t>(restored.alert.severity); ++s)
       restored.held_since[s] = restored.pending_since;
+    alert::add_cluster_labels(restored.alert, router_.options().labels_of(alert.cluster));
     state.emplace(alert.id, std::move(restored));
     saved_[cluster].ids.insert(alert.id);
   }
-  return state;
+  alert::IncidentBook incidents;
+  const auto is_its_own = [&cluster](const std::string& owner) { return owner == cluster; };
+  incidents.restore(open_incidents_of(saved, is_its_own), state, now);
+  for (const auto& [id, record] : state) loaded_.joined.emplace(id, record.alert.incident);
+  std::ranges::move(incidents.take_changes(), std::back_inserter(loaded_.changed));
+  return {std::move(state), std::move(incidents)};
+}
+
+void AlertNotifier::end_orphaned_incidents(const Saved& saved, Now now) {
+  const auto has_no_alerts = [this](const std::string& owner) { return !saved_.contains(owner); };
+  alert::IncidentBook orphaned;
+  alert::EngineState none;
+  orphaned.restore(open_incidents_of(saved, has_no_alerts), none, now);
+  router_.note_incidents(orphaned.take_changes(), now);
 }
 
 std::vector<model::Alert> AlertNotifier::find_active(const Saved::Alerts& saved,
@@ -171,7 +199,7 @@ void AlertNotifier::adopt(const std::vector<ReleasedAlert>& released,
 Result<void> AlertNotifier::restore(const Saved& saved, WallTime retention_time) {
   const auto now = clock_.now();
   store::Change outdated;
-  const auto alerts = find_active(saved.alerts, outdated);
+  auto alerts = find_active(saved.alerts, outdated);
   std::set<std::string> active;
   for (const auto& alert : alerts) {
     if (alert.state == model::AlertState::kFiring) active.insert(alert.id);
@@ -201,14 +229,15 @@ Result<void> AlertNotifier::restore(const Saved& saved, WallTime retention_time)
     else
       outdated.remove.push_back({record.kind, record.key});
   }
-  for (const auto& record : saved.incidents) {
-    ETCDMON_TRY(auto incident, parse_incident(record));
-    restored.incidents.push_back(std::move(incident));
-  }
+  restored.incidents = saved.incidents;
   router_.restore(std::move(restored), now);
-  // The oldest alert opens the incident of those that release 0.1.0 saved without one.
-  for (const auto& alert : alerts)
-    router_.handle({model::AlertEvent::What::kFiring, alert, now.wall}, now);
+  const auto loaded = std::exchange(loaded_, {});
+  router_.note_incidents(loaded.changed, now);
+  end_orphaned_incidents(saved, now);
+  for (auto& alert : alerts) {
+    alert.incident = loaded.joined.at(alert.id);
+    router_.handle({model::AlertEvent::What::kFiring, std::move(alert), now.wall}, now);
+  }
   router_.resolve_missing(active, now);
   save_(std::move(outdated));
   return {};
@@ -235,13 +264,16 @@ void AlertNotifier::handle_judgement(const std::string& cluster,
   }
 }
 
-alert::IncidentIds AlertNotifier::handle_step(const std::string& cluster,
-                                              const std::vector<model::AlertEvent>& events,
-                                              const alert::EngineState& state) {
+void AlertNotifier::handle_step(const std::string& cluster,
+                                const std::vector<model::AlertEvent>& events,
+                                std::span<const alert::IncidentRecord> incidents,
+                                const alert::EngineState& state) {
   const auto now = clock_.now();
   auto& saved = saved_[cluster];
+  router_.note_incidents(incidents, now);
   // Pending alerts disappear without an event.
-  if (!events.empty() || saved.ids.size() != state.size() || has_turned(state)) {
+  if (saved.evidence.has_changed(state) || !events.empty() || saved.ids.size() != state.size() ||
+      router_.incidents().has_changes()) {
     store::Change change;
     // Both are sorted by id.
     auto present = state.begin();
@@ -275,16 +307,6 @@ alert::IncidentIds AlertNotifier::handle_step(const std::string& cluster,
     if (next == state.end()) saved.values_updated_at = now.steady;
     rescheduled_.set();
   }
-  return new_incidents(state, router_.incidents());
-}
-
-bool AlertNotifier::has_turned(const alert::EngineState& state) const {
-  return std::ranges::any_of(state, [&](const auto& item) {
-    const auto& alert = item.second.alert;
-    const auto* const known =
-        is_kept_current(alert, state) ? router_.find_firing(alert.id) : nullptr;
-    return known != nullptr && known->evidence != alert.evidence;
-  });
 }
 
 void AlertNotifier::update_values(const alert::AlertRecord& record, Now now,
@@ -365,14 +387,8 @@ Result<void> AlertNotifier::add_note(std::string_view incident, model::IncidentN
   return {};
 }
 
-void AlertNotifier::set_analysis(std::string_view incident, model::IncidentAnalysis analysis) {
-  router_.set_analysis(incident, std::move(analysis));
-  route();
-}
-
-void AlertNotifier::add_expired_leases(std::string_view cluster, std::int64_t leases,
-                                       WallTime since) {
-  router_.add_expired_leases(cluster, leases, since);
+void AlertNotifier::set_outcome(std::string_view incident, alert::IncidentOutcome outcome) {
+  router_.set_outcome(incident, std::move(outcome));
   route();
 }
 

@@ -6,16 +6,19 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "alert/engine_state.hpp"
+#include "alert/incident/incident_book.hpp"
 #include "alert/routing/notification_router.hpp"
 #include "async/event.hpp"
 #include "base/clock.hpp"
 #include "base/result.hpp"
 #include "model/event.hpp"
+#include "notify/evidence_watch.hpp"
 #include "notify/sending/released_alerts.hpp"
 #include "store/alert_history.hpp"
 #include "store/state_store.hpp"
@@ -47,6 +50,9 @@ class AlertNotifier {
     using Alerts = std::map<std::string, std::vector<model::Alert>>;  ///< by cluster
     /// Errors: kDataLoss.
     static Result<Alerts> parse_alerts(const std::vector<store::Record>& records);
+    /// Errors: kDataLoss.
+    static Result<std::vector<alert::IncidentRecord>> parse_incidents(
+        const std::vector<store::Record>& records);
     /// `state_lost_at`, from the records of the kind kMonitor.
     static std::optional<WallTime> find_state_loss(const std::vector<store::Record>& records);
 
@@ -54,14 +60,14 @@ class AlertNotifier {
     std::vector<store::Record> groups;
     std::vector<store::Record> silences;
     std::vector<store::Record> acknowledgements;
-    std::vector<store::Record> incidents;
+    std::vector<alert::IncidentRecord> incidents;
     std::optional<WallTime> running_until;  ///< as RunMarks::running_until
     std::vector<ReleasedAlert> released{};  ///< they are also in `alerts`
     bool is_state_lost = false;  ///< this start could not read what the last run had saved
     std::optional<WallTime> state_lost_at{};  ///< of an earlier such start
   };
-  /// The saved alerts of a cluster, for its engine.
-  alert::EngineState load_alerts(const Saved& saved, const std::string& cluster);
+  /// The saved alerts of a cluster, with their incidents, for its evaluation.
+  alert::RestoredAlerts load_alerts(const Saved& saved, const std::string& cluster);
   /// After load_alerts() of each cluster. `retention_time` decides which silences are old.
   /// Errors: kDataLoss.
   Result<void> restore(const Saved& saved, WallTime retention_time);
@@ -72,11 +78,11 @@ class AlertNotifier {
   /// A judgement of the cluster and the changes that it found, before the step of the engine.
   void handle_judgement(const std::string& cluster, const model::Assessment& assessment,
                         const std::vector<model::Event>& changes);
-  /// One step of the engine of this cluster: its events, and its state after them. Returns the
-  /// incidents of the firing alerts that have none yet.
-  alert::IncidentIds handle_step(const std::string& cluster,
-                                 const std::vector<model::AlertEvent>& events,
-                                 const alert::EngineState& state);
+  /// One step of the engine of this cluster: its events, the changes of its alert::IncidentBook,
+  /// and its state after them.
+  void handle_step(const std::string& cluster, const std::vector<model::AlertEvent>& events,
+                   std::span<const alert::IncidentRecord> incidents,
+                   const alert::EngineState& state);
   /// Saves the notifications that are due; call it at router().next_due().
   void route() { route({}, clock_.now()); }
   void reload(alert::RoutingOptions routing);
@@ -88,9 +94,7 @@ class AlertNotifier {
   Result<alert::Silence> expire_silence(std::string_view id);
   Result<void> acknowledge(alert::Acknowledgement acknowledgement);
   Result<void> add_note(std::string_view incident, model::IncidentNote note);
-  void set_analysis(std::string_view incident, model::IncidentAnalysis analysis);
-  /// See alert::IncidentBook::add_expired_leases().
-  void add_expired_leases(std::string_view cluster, std::int64_t leases, WallTime since);
+  void set_outcome(std::string_view incident, alert::IncidentOutcome outcome);
 
   const alert::NotificationRouter& router() const { return router_; }
 
@@ -100,6 +104,12 @@ class AlertNotifier {
     std::set<std::string> ids;
     SteadyTime values_updated_at{};  ///< in the router
     std::string next_value{};        ///< the alert with which the update continues
+    EvidenceWatch evidence{};
+  };
+  /// What load_alerts() has found, for restore().
+  struct Loaded {
+    alert::IncidentIds joined;
+    std::vector<alert::IncidentRecord> changed;
   };
 
   /// Those that were pending or fired, the oldest first. Records of clusters that are no longer
@@ -107,8 +117,8 @@ class AlertNotifier {
   std::vector<model::Alert> find_active(const Saved::Alerts& saved, store::Change& outdated) const;
   void adopt(const std::vector<ReleasedAlert>& released,
              std::vector<alert::NotificationGroup>& groups, store::Change& change) const;
-  /// Whether the problem of an alert has gone or returned since the router last received it.
-  bool has_turned(const alert::EngineState& state) const;
+  /// Those of clusters that are no longer configured.
+  void end_orphaned_incidents(const Saved& saved, Now now);
   void update_values(const alert::AlertRecord& record, Now now, store::Change& change);
   /// Adds the notifications that are due to `change`, and saves it.
   void route(store::Change change, Now now);
@@ -120,7 +130,8 @@ class AlertNotifier {
   alert::NotificationRouter router_;
   store::AlertHistory history_;
   std::map<std::string, SavedAlerts> saved_;  ///< by cluster
-  async::Event rescheduled_;                  ///< wakes run()
+  Loaded loaded_;
+  async::Event rescheduled_;  ///< wakes run()
 };
 
 }  // namespace etcdmon::notify

@@ -11,6 +11,7 @@
 #include "async/task_scope.hpp"
 #include "async/testing/run.hpp"
 #include "notify/sending/alert_records.hpp"
+#include "notify/testing/assigned_alerts.hpp"
 #include "store/alert_json.hpp"
 #include "store/run_marks.hpp"
 #include "store/state_writer.hpp"
@@ -39,6 +40,14 @@ struct StoppedClock final : Clock {
   Now time = SystemClock{}.now();
 };
 
+// The alerts of the cluster "prod".
+struct NotifiedCluster : alert::RestoredAlerts {
+  void step(AlertNotifier& notifier, std::vector<model::AlertEvent> events, Now now) {
+    const auto changed = assign_incidents(incidents, events, alerts, now);
+    notifier.handle_step("prod", events, changed, alerts);
+  }
+};
+
 // A state.db in memory that several notifiers use one after the other, as after restarts.
 class AlertNotifierTest : public testing::Test {
  protected:
@@ -59,11 +68,11 @@ class AlertNotifierTest : public testing::Test {
     AlertNotifier notifier([&writer](store::Change change) { writer.add(std::move(change)); },
                            clock_, routing, history);
     const auto saved = AlertNotifier::Saved::read(*store_).value();
-    auto alerts = notifier.load_alerts(saved, "prod");
-    for (const auto& event : events) alerts[event.alert.id].alert = event.alert;
+    NotifiedCluster prod{notifier.load_alerts(saved, "prod")};
+    for (const auto& event : events) prod.alerts[event.alert.id].alert = event.alert;
     started_ = notifier.restore(saved, writer.retention_time()).has_value();
     writer.start({});
-    notifier.handle_step("prod", events, alerts);
+    prod.step(notifier, events, clock_.now());
     notifier.reload(routing);
     saved_ = co_await writer.flush(clock_.now().steady + 10s);
     co_await writer.stop(clock_.now().steady + 10s);
@@ -89,15 +98,16 @@ class AlertNotifierTest : public testing::Test {
     async::TaskScope scope(loop_.get_executor(), Logger{});
     scope.spawn("routing", notifier.run());
     event.alert.evidence = model::Evidence::kHidden;
-    alert::EngineState state;
+    NotifiedCluster prod;
+    auto& state = prod.alerts;
     auto& alert = state[event.alert.id].alert = event.alert;
     const std::vector events{event};
-    notifier.handle_step("prod", events, state);
+    prod.step(notifier, events, clock_.now());
     constexpr int kUntilItWaits = 10;
     for (int i = 0; i < kUntilItWaits; ++i) co_await async::yield();
     EXPECT_THAT(sent, IsEmpty());
     alert.evidence = model::Evidence::kFound;
-    notifier.handle_step("prod", {}, state);
+    prod.step(notifier, {}, clock_.now());
     constexpr int kMost = 1'000;
     for (int i = 0; i < kMost && sent.empty(); ++i) co_await async::yield();
     co_await scope.close();
@@ -122,9 +132,10 @@ TEST_F(AlertNotifierTest, SavesWhatWasAcknowledged) {
       },
       clock_, {});
   const auto event = no_leader();
-  alert::EngineState state;
+  NotifiedCluster prod;
+  auto& state = prod.alerts;
   state[event.alert.id].alert = event.alert;
-  notifier.handle_step("prod", {event}, state);
+  prod.step(notifier, {event}, clock_.now());
   ASSERT_TRUE(notifier.acknowledge({.alert_id = "0a", .by = "ann", .comment = "", .at = event.at}));
   ASSERT_EQ(saved.size(), 1U);
   const auto read = parse_acknowledgement(saved[0]);
@@ -155,7 +166,8 @@ TEST_F(AlertNotifierTest, TheEndOfAProblemIsKnownAtOnce) {
   const StoppedClock stopped;
   AlertNotifier notifier([](const store::Change&) {}, stopped, {});
   const auto event = no_leader();
-  alert::EngineState state;
+  NotifiedCluster prod;
+  auto& state = prod.alerts;
   auto& alert = state[event.alert.id].alert = event.alert;
   std::vector events{event};
   for (int i = 0; i < 300; ++i) {
@@ -163,11 +175,11 @@ TEST_F(AlertNotifierTest, TheEndOfAProblemIsKnownAtOnce) {
     other.id = other.rule = fmt::format("Own{}", i);
     state[other.id].alert = other;
   }
-  notifier.handle_step("prod", events, state);
+  prod.step(notifier, events, stopped.now());
   for (const auto evidence :
        {model::Evidence::kFound, model::Evidence::kEnding, model::Evidence::kFound}) {
     alert.evidence = evidence;
-    notifier.handle_step("prod", {}, state);
+    prod.step(notifier, {}, stopped.now());
     EXPECT_EQ(notifier.router().find_firing(alert.id)->evidence, evidence);
   }
 }
@@ -183,7 +195,8 @@ TEST_F(AlertNotifierTest, NewValuesOfManyAlertsReachMessagesInSeveralSteps) {
   constexpr std::size_t kAlerts = 600;
   const StoppedClock stopped;
   AlertNotifier notifier([](const store::Change&) {}, stopped, {});
-  alert::EngineState state;
+  NotifiedCluster prod;
+  auto& state = prod.alerts;
   std::vector<model::AlertEvent> events;
   for (std::size_t i = 0; i < kAlerts; ++i) {
     auto event = no_leader();
@@ -191,7 +204,7 @@ TEST_F(AlertNotifierTest, NewValuesOfManyAlertsReachMessagesInSeveralSteps) {
     state[event.alert.id].alert = event.alert;
     events.push_back(std::move(event));
   }
-  notifier.handle_step("prod", events, state);
+  prod.step(notifier, events, stopped.now());
   for (auto& [id, record] : state) record.alert.value = 7;
   const auto updated = [&] {
     return std::ranges::count_if(state, [&](const auto& item) {
@@ -200,7 +213,7 @@ TEST_F(AlertNotifierTest, NewValuesOfManyAlertsReachMessagesInSeveralSteps) {
   };
   std::vector<std::ptrdiff_t> after_steps;
   for (int i = 0; i < 3; ++i) {
-    notifier.handle_step("prod", {}, state);
+    prod.step(notifier, {}, stopped.now());
     after_steps.push_back(updated());
   }
   EXPECT_THAT(after_steps, ElementsAre(250, 500, 600));
@@ -231,7 +244,8 @@ TEST_F(AlertNotifierTest, ThePauseOfTheMonitorIsNoEvidenceForAPendingAlert) {
     const auto store = store::StateStore::open({.path = ":memory:"}).value();
     ASSERT_TRUE(store->save(change));
     AlertNotifier notifier([](const store::Change&) {}, stopped, {});
-    const auto alerts = notifier.load_alerts(AlertNotifier::Saved::read(*store).value(), "prod");
+    const auto alerts =
+        notifier.load_alerts(AlertNotifier::Saved::read(*store).value(), "prod").alerts;
     ASSERT_EQ(alerts.size(), 1U) << row.name;
     const auto& record = alerts.begin()->second;
     EXPECT_EQ(now.steady - record.last_found, row.unseen) << row.name;
@@ -258,14 +272,15 @@ TEST(AlertNotifier, AnOutageThatEndsWhileTheMonitorIsStoppedHasOnlyAMinimumLengt
     auto scene = alert::Scene::of(3);
     StoppedClock clock;
     std::string last_summary;
-    const auto run = [&](AlertNotifier& notifier, alert::Engine& engine,
+    const auto run = [&](AlertNotifier& notifier, alert::Engine& engine, alert::IncidentBook& book,
                          std::chrono::seconds time) {
       for (; time > 0s; --time) {
         scene.advance(1s);
         clock.time = scene.now;
-        const auto events = engine.step(scene.now, scene.input());
+        auto events = engine.step(scene.now, scene.input());
         for (const auto& event : events) last_summary = event.alert.summary;
-        notifier.handle_step("prod", events, engine.state());
+        engine.set_incidents(book.step(events, engine.state(), scene.now));
+        notifier.handle_step("prod", events, book.take_changes(), engine.state());
       }
     };
     const auto* const rule = alert::find_rule("AlarmNospace");
@@ -273,7 +288,8 @@ TEST(AlertNotifier, AnOutageThatEndsWhileTheMonitorIsStoppedHasOnlyAMinimumLengt
     scene.verdict(model::Check::kAlarmNospace, model::Severity::kCritical);
     AlertNotifier first(save, clock, {});
     alert::Engine before("prod", rules);
-    run(first, before, 90s);
+    alert::IncidentBook incidents_before;
+    run(first, before, incidents_before, 90s);
     save(store::to_change({.running_until = scene.now.wall}));
 
     scene.advance(row.stopped);
@@ -281,17 +297,18 @@ TEST(AlertNotifier, AnOutageThatEndsWhileTheMonitorIsStoppedHasOnlyAMinimumLengt
     const auto saved = AlertNotifier::Saved::read(*store).value();
     AlertNotifier second(save, clock, {});
     alert::Engine after("prod", rules);
-    after.restore(second.load_alerts(saved, "prod"), scene.now.steady + 90s);
+    auto restored = second.load_alerts(saved, "prod");
+    after.restore(restored.alerts, scene.now.steady + 90s);
     ASSERT_TRUE(second.restore(saved, scene.now.wall));
-    run(second, after, row.lasts_after_restart);
+    run(second, after, restored.incidents, row.lasts_after_restart);
     scene.assessment.verdicts.clear();
-    run(second, after, 5min);
+    run(second, after, restored.incidents, 5min);
 
     EXPECT_THAT(last_summary, testing::EndsWith("It refused them " + row.length));
     const auto incidents = store->load(store::Kind::kIncident).value();
     ASSERT_EQ(incidents.size(), 1U);
     const auto incident = parse_incident(incidents[0]).value().incident;
-    EXPECT_EQ(alert::summary_of(incident, {}, nullptr).headline.impact,
+    EXPECT_EQ(alert::summary_of(incident).headline.impact,
               "Applications could not write " + row.length);
   }
 }
@@ -345,7 +362,8 @@ TEST(AlertNotifier, AnIncidentCountsOutagesThatEndBeforeTheirAlertFires) {
   for (const auto& row : rows) {
     StoppedClock clock;
     AlertNotifier notifier([](const store::Change&) {}, clock, {});
-    alert::EngineState state;
+    NotifiedCluster prod;
+    auto& state = prod.alerts;
     model::Assessment assessment;
     for (std::size_t second = 0; second < row.flapping.size(); ++second) {
       std::vector<model::AlertEvent> events;
@@ -356,16 +374,15 @@ TEST(AlertNotifier, AnIncidentCountsOutagesThatEndBeforeTheirAlertFires) {
         assessment.outage_since.reset();
       else if (!assessment.outage_since)
         assessment.outage_since = clock.time.wall;
-      assessment.at = clock.time;
-      notifier.handle_judgement("prod", assessment, {});
-      notifier.handle_step("prod", events, state);
+      if (const auto& since = assessment.outage_since)
+        prod.incidents.note_outage("prod", {*since, clock.time.wall});
+      prod.step(notifier, events, clock.time);
       clock.time.steady += 1s;
       clock.time.wall += 1s;
     }
     const auto incidents = notifier.router().incidents().all();
     ASSERT_EQ(incidents.size(), 1U) << row.name;
-    EXPECT_THAT(alert::summary_of(*incidents[0], {}, nullptr).headline.impact,
-                testing::HasSubstr(row.impact))
+    EXPECT_THAT(alert::summary_of(*incidents[0]).headline.impact, testing::HasSubstr(row.impact))
         << row.name;
   }
 }
@@ -382,13 +399,14 @@ TEST(AlertNotifier, SavesEachPauseOfAnOutageOnce) {
       },
       clock, {});
   const auto event = no_leader();
-  alert::EngineState state;
+  NotifiedCluster prod;
+  auto& state = prod.alerts;
   auto& alert = state[event.alert.id].alert = event.alert;
-  notifier.handle_step("prod", {event}, state);
+  prod.step(notifier, {event}, clock.time);
   for (const auto paused : {0s, 6s, 6s, 11s}) {
     alert.paused = paused;
     clock.time.steady += 10s;
-    notifier.handle_step("prod", {}, state);
+    prod.step(notifier, {}, clock.time);
   }
   EXPECT_THAT(saved, ElementsAre(0s, 6s, 11s));
 }

@@ -1,7 +1,7 @@
 // notify/sending/alert_records.hpp: alerts and what was sent about them, as records of state.db.
 #pragma once
 
-#include "alert/incident/incident_book.hpp"
+#include "alert/incident/incident_record.hpp"
 #include "alert/routing/group.hpp"
 #include "alert/routing/silence.hpp"
 #include "base/clock.hpp"

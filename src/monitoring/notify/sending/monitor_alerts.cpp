@@ -84,8 +84,9 @@ MonitorAlerts::MonitorAlerts(AlertNotifier& notifier, const Clock& clock, OnStep
               {.monitor_host = os::host_name(), .invocations = std::move(invocations)}) {}
 
 std::vector<ChannelHealth> MonitorAlerts::restore(const AlertNotifier::Saved& saved) {
-  engine_.restore(notifier_.load_alerts(saved, AlertNotifier::kNoCluster),
-                  clock_.now().steady + kConfirmWithin);
+  auto restored = notifier_.load_alerts(saved, AlertNotifier::kNoCluster);
+  engine_.restore(std::move(restored.alerts), clock_.now().steady + kConfirmWithin);
+  incidents_ = std::move(restored.incidents);
   std::vector<ChannelHealth> broken;
   for (const auto& [id, record] : engine_.state()) {
     const auto& alert = record.alert;
@@ -106,12 +107,15 @@ void MonitorAlerts::set_findings(std::string_view rule, std::vector<alert::Findi
   const auto now = clock_.now();
   model::Observation nothing;
   nothing.at = now;
-  const auto events = engine_.step(
+  auto events = engine_.step(
       now,
       {.seen = nothing, .assessment = {}, .members = {}, .thresholds = {}, .reported = &findings_});
-  engine_.set_incidents(notifier_.handle_step(AlertNotifier::kNoCluster, events, engine_.state()));
+  engine_.set_incidents(incidents_.step(events, engine_.state(), now));
+  incidents_.find_causes(engine_.state(), {});
+  const auto incidents = incidents_.take_changes();
+  notifier_.handle_step(AlertNotifier::kNoCluster, events, incidents, engine_.state());
   active_ = engine_.active();
-  if (on_step_) on_step_(events, engine_.state());
+  if (on_step_) on_step_(events, incidents, engine_.state());
 }
 
 void MonitorAlerts::set_channels(const std::vector<ChannelHealth>& channels) {

@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,9 +22,10 @@ namespace etcdmon::notify {
 /// Lifetime: the notifier and the clock outlive it.
 class MonitorAlerts {
  public:
-  /// Gets the events of each step, and the state after them.
+  /// Gets each step as AlertNotifier::handle_step() does.
   using OnStep =
-      std::function<void(const std::vector<model::AlertEvent>&, const alert::EngineState&)>;
+      std::function<void(const std::vector<model::AlertEvent>&,
+                         std::span<const alert::IncidentRecord>, const alert::EngineState&)>;
 
   /// `invocations`: for the commands in next steps.
   MonitorAlerts(AlertNotifier& notifier, const Clock& clock, OnStep on_step = {},
@@ -47,6 +49,7 @@ class MonitorAlerts {
   const Clock& clock_;
   OnStep on_step_;
   alert::Engine engine_;
+  alert::IncidentBook incidents_;
   alert::FindingsByRule findings_;
   model::AlertList active_;
   std::set<std::string> broken_;

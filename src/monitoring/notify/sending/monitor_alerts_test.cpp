@@ -310,7 +310,8 @@ TEST_F(MonitorAlertsTest, AnUpgradeGivesARepairAlertToItsCluster) {
   ASSERT_THAT(all_, testing::SizeIs(1));
   EXPECT_EQ(all_[0].status, model::NotificationStatus::kResolved);
   EXPECT_EQ(all_[0].alerts[0].incident, alert::fingerprint("", "RepairFailed", "removed"));
-  const auto state = notifier_->load_alerts(AlertNotifier::Saved::read(*store_).value(), "prod");
+  const auto state =
+      notifier_->load_alerts(AlertNotifier::Saved::read(*store_).value(), "prod").alerts;
   EXPECT_THAT(state, ElementsAre(testing::Key(alert::fingerprint("", "RepairFailed", "prod"))));
 }
 

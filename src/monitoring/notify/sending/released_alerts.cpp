@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "alert/engine_state.hpp"
+#include "alert/incident/incident_book.hpp"
 #include "alert/routing/notification_router.hpp"
 #include "alert/rules/about_monitor.hpp"
 #include "alert/rules/reported.hpp"
@@ -38,8 +39,11 @@ std::set<std::string> notified_channels(const ReleasedAlert& released,
 
 // The groups that the alert would open, with the channels that they would notify.
 std::vector<std::pair<alert::NotificationGroup, std::set<std::string>>> groups_for(
-    const model::Alert& alert, const alert::RoutingOptions& options, Now now) {
+    model::Alert alert, const alert::RoutingOptions& options, Now now) {
+  alert::IncidentBook incidents;
+  alert.incident = incidents.put(alert, now).incident.id;
   alert::NotificationRouter router(options);
+  router.note_incidents(incidents.take_changes(), now);
   router.handle({model::AlertEvent::What::kFiring, alert, now.wall}, now);
   const auto routes = alert::routes_for(options.root, *alert.labels);
   std::vector<std::pair<alert::NotificationGroup, std::set<std::string>>> groups;

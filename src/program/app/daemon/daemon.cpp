@@ -122,9 +122,10 @@ Result<void> Daemon::start_notifications() {
       history_->record(std::move(event));
   };
   auto on_alerts = [this](const std::vector<model::AlertEvent>& events,
+                          std::span<const alert::IncidentRecord> incidents,
                           const alert::EngineState& state) {
-    if (console_)
-      console_->print(notify::AlertNotifier::kNoCluster, events, state, SystemClock{}.now());
+    const auto now = SystemClock{}.now();
+    if (console_) console_->print(notify::AlertNotifier::kNoCluster, events, incidents, state, now);
     for (const auto& event : events) {
       if (api_) api_->publish(event);
     }
@@ -233,9 +234,10 @@ ClusterMonitor::Listener Daemon::make_listener(const std::string& cluster) {
     workers_.maintenances->add(event);
     if (api_) api_->publish(event);
   };
-  listener.on_step = [this, cluster](const std::vector<model::AlertEvent>& events,
+  listener.on_step = [this, cluster](const evaluation::Events& events,
                                      const alert::EngineState& state) {
-    if (console_) console_->print(cluster, events, state, SystemClock{}.now());
+    if (console_)
+      console_->print(cluster, events.alerts, events.incidents, state, SystemClock{}.now());
   };
   listener.on_problem = [this, cluster](const alert::Problem& record) {
     history_->record(insight::to_log_entry(record, cluster));

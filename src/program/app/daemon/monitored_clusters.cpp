@@ -130,8 +130,8 @@ Result<void> MonitoredClusters::add_new(OptionsByName options) {
     added.collect.known = known;
     auto& cluster = *clusters_.emplace_back(std::make_unique<ClusterMonitor>(
         executor_, resolver_, schedule_, std::move(added), logger_));
-    if (auto alerts = notifications_.load_alerts(name); !alerts.empty())
-      cluster.restore_alerts(std::move(alerts));
+    if (auto restored = notifications_.load_alerts(name); !restored.alerts.empty())
+      cluster.restore_alerts(std::move(restored));
     if (is_known) cluster.report_changes_since(known);
     if (const auto saved = leader_changes.find(name); saved != leader_changes.end())
       cluster.restore_leader_changes(std::move(saved->second));

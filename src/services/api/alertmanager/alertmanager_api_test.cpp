@@ -120,7 +120,7 @@ TEST_F(AlertmanagerApiTest, SelectsAlerts) {
   for (const auto& row : rows) EXPECT_EQ(is_listed(row.query), row.silenced) << row.query;
   ASSERT_TRUE(service.expire_silence("5f"));
   const auto quorum_lost = alert::RouterScene::alert("QuorumLost", "");
-  service.alerts.handle({model::AlertEvent::What::kFiring, quorum_lost, kNoon}, clock.now());
+  service.handle({model::AlertEvent::What::kFiring, quorum_lost, kNoon}, clock.now());
   for (const auto& row : rows) EXPECT_EQ(is_listed(row.query), row.inhibited) << row.query;
 }
 

@@ -282,7 +282,7 @@ Task<Response> Alerting::show_alert(const Request& request, const Caller& caller
   out.begin_object().key("alert");
   auto alert = events.front().alert;
   const auto& alerts = service_.notification_router();
-  alert.incident = alerts.incidents().open_incident_of(id);
+  alert.incident = alerts.incident_of(id);
   const auto view = views_.view(cluster);
   rest::write_alert(out, alert, view.get());
   const auto now = clock_.now();

@@ -54,7 +54,7 @@ TEST_F(AlertingTest, AnAcknowledgementAlsoShowsOnTheLaterAlertsThatItCovers) {
   acknowledge();
   auto later = alert::RouterScene::alert("QuorumAtRisk", "");
   later.pending_since = kNoon;
-  service.alerts.handle({model::AlertEvent::What::kFiring, later, kNoon}, clock.now());
+  service.handle({model::AlertEvent::What::kFiring, later, kNoon}, clock.now());
   auto view = test::example_view();
   view.alerts = std::vector{std::make_shared<const model::Alert>(later)};
   views.newest[0] = test::shared(std::move(view));

@@ -5,10 +5,10 @@
 #include <iterator>
 #include <utility>
 
+#include "alert/headline/incident_summary.hpp"
 #include "api/rest/alerts.hpp"
 #include "api/rest/common.hpp"
 #include "base/ascii_case.hpp"
-#include "insight/incident/recorded_cause.hpp"
 #include "insight/incident/times.hpp"
 
 namespace etcdmon::api {
@@ -75,7 +75,7 @@ std::optional<alert::Acknowledgement> acknowledgement_of(const Incident& inciden
   std::optional<alert::Acknowledgement> newest;
   for (const auto& id : incident.alerts) {
     const auto* const alert = alerts.find_firing(id);
-    if (alert == nullptr || alerts.incidents().open_incident_of(id) != incident.id) continue;
+    if (alert == nullptr || alert->incident != incident.id) continue;
     if (const auto* const covering = alerts.acknowledgement_for(id, now)) {
       if (!newest || covering->at > newest->at) newest = *covering;
     } else if (alert->evidence == model::Evidence::kFound &&
@@ -84,14 +84,6 @@ std::optional<alert::Acknowledgement> acknowledgement_of(const Incident& inciden
     }
   }
   return newest;
-}
-
-// A problem that has returned is dated from its first occurrence, as it will be once the incident
-// has ended. The time without writes also includes every occurrence.
-std::optional<WallTime> first_start_of(const alert::Problem& problem, const Incident& incident) {
-  const auto& effect = incident.effect;
-  if (effect.rule.empty() || problem.rule != effect.rule) return problem.since;
-  return std::min(effect.since, problem.since.value_or(effect.since));
 }
 
 std::string_view incident_of(const model::AlertPtr& alert) {
@@ -123,16 +115,23 @@ IncidentSummaries::Cluster& IncidentSummaries::cluster_of(const Incident& incide
   return cluster;
 }
 
-alert::IncidentSummary IncidentSummaries::of(const Incident& incident) {
+model::IncidentSummary IncidentSummaries::of(const Incident& incident) {
   if (incident.ended_at)
-    return alert::summary_of(incident, {}, nullptr, with_failed_requests_[incident.cluster]);
-  return alert::summary_of(incident, firing(incident), cluster_of(incident).view.get());
+    return alert::summary_of(incident, nullptr, nullptr, with_failed_requests_[incident.cluster]);
+  const auto& view = cluster_of(incident).view;
+  if (view) {
+    const auto& concluded = view->conclusion.incidents;
+    if (const auto found = concluded.find(incident.id); found != concluded.end())
+      return found->second;
+  }
+  const auto alerts = firing(incident);
+  return alert::summary_of(incident, alerts.empty() ? nullptr : alerts.front().get(), view.get());
 }
 
 std::optional<model::Lead> IncidentSummaries::lead_of(const Incident& incident) {
   if (incident.ended_at) return std::nullopt;
   if (const auto& view = cluster_of(incident).view) {
-    const auto& leads = view->conclusion.incidents;
+    const auto& leads = view->conclusion.incident_leads;
     const auto found = leads.find(incident.id);
     return found == leads.end() ? std::nullopt : std::optional(found->second);
   }
@@ -149,16 +148,16 @@ std::span<const model::AlertPtr> IncidentSummaries::firing(const Incident& incid
 }
 
 void write_incident(JsonWriter& out, const Incident& incident,
-                    const alert::IncidentSummary& summary, const alert::NotificationRouter& alerts,
+                    const model::IncidentSummary& summary, const alert::NotificationRouter& alerts,
                     WallTime now) {
   out.member("id", incident.id).member("cluster", incident.cluster);
   out.member("key", incident.key).member("cause", incident.cause).member("title", incident.title);
   out.member("severity", name_of(incident.severity));
   rest::write_headline(out, summary.headline);
-  rest::write_time(out, "problem_began_at", first_start_of(summary.problem, incident));
-  rest::write_time(out, "problem_ended_at", summary.problem.until);
+  rest::write_time(out, "problem_began_at", summary.problem_began_at);
+  rest::write_time(out, "problem_ended_at", summary.problem_ended_at);
   out.member("has_active_problem", summary.has_active_problem);
-  out.member("is_end_unobserved", incident.is_end_unobserved || summary.problem.is_end_unobserved);
+  out.member("is_end_unobserved", summary.is_end_unobserved);
   const auto times = insight::times_of(incident, now);
   rest::write_time(out, "began_at", times.began);
   rest::write_time(out, "started_at", incident.started_at);

@@ -8,12 +8,12 @@
 #include <string_view>
 #include <vector>
 
-#include "alert/headline/incident_summary.hpp"
 #include "alert/routing/notification_router.hpp"
 #include "api/view_source.hpp"
 #include "base/json_writer.hpp"
 #include "insight/incident/charts.hpp"
 #include "insight/incident/facts.hpp"
+#include "model/conclusion.hpp"
 #include "model/headline.hpp"
 #include "model/incident.hpp"
 
@@ -27,7 +27,7 @@ class IncidentSummaries {
   /// `all`: also those of other clusters.
   IncidentSummaries(const ViewSource& views, const std::vector<const model::Incident*>& all);
 
-  alert::IncidentSummary of(const model::Incident& incident);
+  model::IncidentSummary of(const model::Incident& incident);
   /// nullopt: it has ended, or there is nothing to do.
   std::optional<model::Lead> lead_of(const model::Incident& incident);
   /// Its alerts that fire, the most severe first.
@@ -49,7 +49,7 @@ class IncidentSummaries {
 
 /// The members that a list and a page of one incident share.
 void write_incident(JsonWriter& out, const model::Incident& incident,
-                    const alert::IncidentSummary& summary, const alert::NotificationRouter& alerts,
+                    const model::IncidentSummary& summary, const alert::NotificationRouter& alerts,
                     WallTime now);
 
 /// When the first channel received a message, and which channels did.

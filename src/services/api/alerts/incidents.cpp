@@ -15,6 +15,7 @@
 #include "api/alerts/incident_json.hpp"
 #include "api/detail/json_body.hpp"
 #include "api/http/cluster_parameter.hpp"
+#include "api/past/past_reader.hpp"
 #include "api/rest/alerts.hpp"
 #include "api/rest/common.hpp"
 #include "api/rest/pages.hpp"
@@ -41,7 +42,7 @@ constexpr std::size_t kMaxEventsRead = 500;
 constexpr std::size_t kLongestNote = 4'000;
 constexpr std::size_t kLongestName = 200;
 
-const alert::IncidentBook& incidents_of(const AlertService& service) {
+const alert::IncidentList& incidents_of(const AlertService& service) {
   return service.notification_router().incidents();
 }
 
@@ -70,18 +71,18 @@ bool was_open_in(const TimeRange& range, const Incident& incident) {
 
 struct ListedIncident {
   const Incident* incident;
-  alert::IncidentSummary summary;
+  model::IncidentSummary summary;
   std::optional<std::size_t> rank{};
 };
 
 // The list itself is ordered by time, so that its cursor stays valid. The open ones come first.
 void rank_open_incidents(std::vector<ListedIncident>& listed) {
-  std::vector<const alert::IncidentSummary*> open;
-  for (const auto& each : listed) {
-    if (!each.incident->ended_at) open.push_back(&each.summary);
+  std::vector<ListedIncident*> open;
+  for (auto& each : listed) {
+    if (!each.incident->ended_at) open.push_back(&each);
   }
-  std::size_t rank = 0;
-  for (const auto position : alert::most_urgent_first(open)) listed[position].rank = rank++;
+  std::ranges::stable_sort(open, {}, [](const ListedIncident* one) { return one->summary.order; });
+  for (std::size_t rank = 0; rank < open.size(); ++rank) open[rank]->rank = rank;
 }
 
 Response page_response(const Request& request, const std::shared_ptr<const std::string>& text) {
@@ -311,7 +312,7 @@ Task<Response> Incidents::acknowledge(const Request& request, const Caller& call
   if (!wanted) co_return refusal(request, wanted.error());
   std::size_t taken = 0;
   for (const auto& alert_id : incident->alerts) {
-    if (incidents_of(sources_.alerts).open_incident_of(alert_id) != incident->id) continue;
+    if (sources_.alerts.notification_router().incident_of(alert_id) != incident->id) continue;
     auto acknowledgement = *wanted;
     acknowledgement.alert_id = alert_id;
     if (sources_.alerts.acknowledge(std::move(acknowledgement))) ++taken;

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "api/alerts/incident_analyzer.hpp"
+#include "api/alerts/incident_sources.hpp"
 #include "api/http/http_router.hpp"
 #include "api/http/parameters.hpp"
 #include "async/task.hpp"

@@ -102,6 +102,14 @@ TEST_F(IncidentsTest, HaveTheHeadlineOfTheirFiringAlerts) {
   EXPECT_EQ(text(), "Reads are slow.");
 }
 
+TEST_F(IncidentsTest, HaveTheHeadlineThatTheEvaluationHasChosen) {
+  auto view = std::make_shared<model::ClusterView>(test::example_view());
+  view->conclusion.incidents["0a-1760000000"].headline = {.text = "Chosen.", .impact = {}};
+  views.newest[0] = view;
+  auto page = json::parse(ask("GET", "/api/v1/incidents").bytes());
+  EXPECT_EQ(page["incidents"][0]["headline"]["text"], "Chosen.");
+}
+
 TEST_F(IncidentsTest, AreShownWithAlertsAndNotifications) {
   for (const auto* id : {"0a-1760000000", "0a"}) {
     const auto shown = json::parse(ask("GET", std::string("/api/v1/incidents/") + id).body);
@@ -264,10 +272,11 @@ TEST_F(IncidentsTest, AreNotAcknowledgedOnceAnotherOutageHasJoined) {
   const auto fire = [this](const char* rule, WallTime since) {
     auto alert = alert::RouterScene::alert(rule, "", model::Severity::kCritical);
     alert.firing_since = alert.pending_since = since;
-    service.alerts.handle({model::AlertEvent::What::kFiring, alert, since}, clock.now());
-    return service.alerts.incidents().open_incident_of(alert.id);
+    service.handle({model::AlertEvent::What::kFiring, alert, since}, clock.now());
+    return service.alerts.incident_of(alert.id);
   };
   service.alerts.resolve_missing({}, clock.now());
+  service.book = {};
   const auto id = fire("AlarmNospace", test::kNoon);
   const auto acknowledgement = [&] {
     return json::parse(ask("GET", "/api/v1/incidents/" + id).body)["acknowledgement"];

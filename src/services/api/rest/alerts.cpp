@@ -59,8 +59,8 @@ void write_entry(JsonWriter& json, const model::ClusterView* view, std::size_t p
   std::optional<std::size_t> rank;
   if (view != nullptr) {
     const auto& conclusion = view->conclusion;
-    const auto found = conclusion.alerts.find(view->alerts->at(position)->id);
-    if (found != conclusion.alerts.end()) entry = found->second;
+    const auto found = conclusion.alerts->find(view->alerts->at(position)->id);
+    if (found != conclusion.alerts->end()) entry = found->second;
     if (position < conclusion.alert_ranks->size()) rank = conclusion.alert_ranks->at(position);
   }
   json.member("rank", rank);

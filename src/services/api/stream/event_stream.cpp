@@ -44,14 +44,6 @@ std::string event_data(const model::Event& event, std::string_view member) {
   return json.take();
 }
 
-// An alert joins its incident after the transition in which it fires, so only the view has the id.
-model::Alert with_incident(model::Alert alert, const model::ClusterView* view) {
-  if (view == nullptr || alert.state != model::AlertState::kFiring) return alert;
-  const auto current = std::ranges::find(*view->alerts, alert.id, &model::Alert::id);
-  if (current != view->alerts->end()) alert.incident = (*current)->incident;
-  return alert;
-}
-
 Result<unsigned> types_of(const net::Request& request) {
   ETCDMON_TRY(const auto words, list_parameter(request, "types"));
   unsigned types = 0;
@@ -239,8 +231,7 @@ void EventStream::publish(const model::ClusterView& view) {
 void EventStream::publish(const model::AlertEvent& event) {
   if (!in_use()) return;
   const auto view = views_.view(event.alert.cluster);
-  const auto alert = with_incident(event.alert, view.get());
-  publish(kAlert, alert.cluster, alert_data(event.what, event.at, alert, view.get()));
+  publish(kAlert, event.alert.cluster, alert_data(event.what, event.at, event.alert, view.get()));
 }
 
 void EventStream::publish(const model::Event& event) {

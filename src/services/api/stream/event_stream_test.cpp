@@ -180,15 +180,10 @@ TEST_F(EventStreamTest, SendsAFiringAlertWithTheIncidentThatItHasJoined) {
   event.alert.id = "0a";
   event.alert.cluster = "prod";
   event.alert.state = model::AlertState::kFiring;
-  auto joined = event.alert;
-  joined.incident = "0b-1";
-  auto view = test::example_view();
-  view.alerts = std::vector{std::make_shared<const model::Alert>(),
-                            std::make_shared<const model::Alert>(std::move(joined))};
-  views.newest[0] = test::shared(std::move(view));
+  event.alert.incident = "0b-1";
   stream.publish(event);
   EXPECT_THAT(received(*sink), HasSubstr(R"("incident_id":"0b-1")"));
-  event.alert.id = "0c";
+  event.alert.incident.clear();
   stream.publish(event);
   EXPECT_THAT(received(*sink), HasSubstr(R"("incident_id":null)"));
 }

@@ -28,15 +28,25 @@ struct FakeAlertService final : AlertService {
   explicit FakeAlertService(alert::RoutingOptions routing = alert::to_slack())
       : alerts(std::move(routing)) {
     const auto now = FixedClock().now();
-    alerts.restore({.incidents = {{.incident = member_down, .opened_by = {{"cluster", "prod"}}},
-                                  {.incident = slow_disk}}},
-                   now);
+    const alert::IncidentRecord open{.incident = member_down, .opened_by = {{"cluster", "prod"}}};
+    alerts.restore({.incidents = {open, {.incident = slow_disk}}}, now);
     auto alert = alert::RouterScene::alert("MemberUnreachable", "s3", model::Severity::kCritical);
     alert.id = "0a";
     alert.summary = member_down.title;
     alert.pending_since = kNoon;
-    alerts.handle({model::AlertEvent::What::kFiring, std::move(alert), kNoon}, now);
+    alert::EngineState firing{{alert.id, {.alert = alert}}};
+    book.restore({open}, firing, now);
+    handle({model::AlertEvent::What::kFiring, std::move(alert), kNoon}, now);
     alerts.step(now);
+  }
+
+  void handle(model::AlertEvent event, Now now) {
+    alert::assign_and_route(std::move(event), book, alerts, now);
+  }
+  void set_analysis(std::string_view id, model::IncidentAnalysis analysis) {
+    auto record = *alerts.incidents().find_record(id);
+    record.incident.analysis = std::move(analysis);
+    alerts.restore({.incidents = {std::move(record)}}, FixedClock().now());
   }
 
   const alert::NotificationRouter& notification_router() const override { return alerts; }
@@ -56,8 +66,8 @@ struct FakeAlertService final : AlertService {
   Result<void> add_note(std::string_view incident, model::IncidentNote note) override {
     return alerts.add_note(incident, std::move(note));
   }
-  void set_analysis(std::string_view incident, model::IncidentAnalysis analysis) override {
-    alerts.set_analysis(incident, std::move(analysis));
+  void set_outcome(std::string_view incident, alert::IncidentOutcome outcome) override {
+    alerts.set_outcome(incident, std::move(outcome));
   }
   Task<Result<store::AlertHistoryPage>> history(store::AlertHistoryQuery query) override {
     asked = query;
@@ -121,6 +131,7 @@ struct FakeAlertService final : AlertService {
                             .started_at = kNoon - 2h,
                             .ended_at = kNoon - 1h,
                             .alerts = {"0c"}};
+  alert::IncidentBook book;
   alert::NotificationRouter alerts;
   std::vector<model::AlertEvent> past;  ///< replaces the default history
   std::vector<store::Attempt> sent;     ///< replaces the default attempts

@@ -1,6 +1,5 @@
-#include "alert/headline/incident_summary.hpp"
+#include "alert/conclusion/incidents.hpp"
 
-#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 namespace etcdmon::alert {
@@ -24,25 +23,21 @@ TEST(IncidentSummary, HasAnActiveProblemUntilAllOfItsAlertsOnlyWaitToResolve) {
       .severity = Severity::kCritical,
       .effect = {.rule = "QuorumLost", .since = kIncidentBegan, .until = kIncidentBegan + 1min}};
   for (const auto& row : rows) {
-    model::Alert alert;
-    alert.id = "0a";
-    alert.rule = "MemberUnreachable";
-    alert.subject = "m3";
-    alert.severity = row.severity;
-    alert.state = model::AlertState::kFiring;
-    model::ClusterView view;
-    view.assessment.at.wall = kIncidentBegan + 2min;
-    if (row.has_ended) view.conclusion.alerts["0a"].problem_ended_at = kIncidentBegan + 90s;
-    const std::vector firing{std::make_shared<const model::Alert>(alert)};
-    EXPECT_EQ(summary_of(incident, firing, &view).has_active_problem, row.is_active) << row.name;
+    auto problem = problem_of("MemberUnreachable", "m3", row.severity, kIncidentBegan);
+    if (row.has_ended) problem.until = kIncidentBegan + 90s;
+    EXPECT_EQ(summary_of_open(incident, {problem}, kIncidentBegan + 2min).has_active_problem,
+              row.is_active)
+        << row.name;
   }
 }
 
 TEST(IncidentSummary, OrdersIncidentsLikeTheProblemsOfTheStatus) {
   const auto summary = [](const char* rule, Severity severity, Duration later, bool is_active) {
-    return IncidentSummary{.headline = {},
-                           .problem = problem_of(rule, "m1", severity, kIncidentBegan + later),
-                           .has_active_problem = is_active};
+    auto problem = problem_of(rule, "m1", severity, kIncidentBegan + later);
+    if (!is_active) problem.until = kIncidentBegan + 1min;
+    const model::Incident incident{.severity = severity,
+                                   .effect = {.rule = rule, .since = kIncidentBegan + later}};
+    return summary_of_open(incident, {problem}, kIncidentBegan + 2min).order;
   };
   const std::vector all{summary("QuorumLost", Severity::kCritical, 0s, false),
                         summary("MemberUnreachable", Severity::kInfo, 0s, true),
@@ -50,10 +45,7 @@ TEST(IncidentSummary, OrdersIncidentsLikeTheProblemsOfTheStatus) {
                         summary("MemberUnreachable", Severity::kWarning, 2s, true),
                         summary("MemberUnreachable", Severity::kWarning, 1s, true),
                         summary("AlarmNospace", Severity::kCritical, 9s, true)};
-  std::vector<const IncidentSummary*> listed;
-  listed.reserve(all.size());
-  for (const auto& each : all) listed.push_back(&each);
-  EXPECT_THAT(most_urgent_first(listed), testing::ElementsAre(5, 4, 3, 2, 1, 0));
+  for (std::size_t i = 1; i < all.size(); ++i) EXPECT_LT(all[i], all[i - 1]) << i;
 }
 
 }  // namespace
