@@ -163,6 +163,8 @@ class Views(unittest.TestCase):
         for said, expected in ((("Reads are slow.", "The disk of etcd1 is slow."), [NOT_KNOWN] + 4 * [RIGHT]),
                                (("Reads were slow.", "The disk of etcd2 is slow."), 5 * [WRONG])):
             self.assertEqual([answer.result for answer in replayed.answers_in(timeline.format(*said))], expected)
+        good_news = timeline.replace("message  ", "message  Resolved: ").format("Reads are slow.", "The disk of etcd1 is slow.")
+        self.assertEqual([answer.view for answer in replayed.answers_in(good_news) if answer.result == WRONG], [MESSAGES])
 
 
 class Run(unittest.TestCase):

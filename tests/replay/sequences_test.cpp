@@ -100,6 +100,7 @@ TEST(Sequences, HaveNoNewWrongAnswer) {
   // These numbers may only fall.
   const std::map<std::string, int> wrong_answers{{"seed171065-part1", 0}, {"seed171065-part2", 0},
                                                  {"seed171065-part3", 0}, {"seed171065-part4", 0},
+                                                 {"seed18193-part1", 0},  {"seed18193-part3", 0},
                                                  {"seed8081-part1", 0},   {"seed8081-part2", 0},
                                                  {"seed8081-part3", 0},   {"seed8081-part4", 0}};
   std::size_t replayed = 0;

@@ -105,7 +105,9 @@ void MessageCheck::check_truth(const model::Notification& message, const Paragra
   auto statements = paragraph.statements;
   statements.insert(statements.end(), paragraph.others.begin(), paragraph.others.end());
   for (auto& statement : statements) {
-    if (was_muted && statement.text.starts_with("Not resolved")) statement.says_still = false;
+    const bool remains =
+        statement.text.starts_with("Not resolved") || statement.text.starts_with("Still firing");
+    if (was_muted && remains) statement.says_still = false;
     auto kind = find_mistake(statement, past);
     if (kind.empty()) continue;
     add(std::move(kind), message,

@@ -134,7 +134,7 @@ bool match(const std::string& text, Statement& statement) {
 }
 
 Statement parse_sentence(const std::string& text) {
-  static const RE2 kStill("^Not resolved: |\\bstill ");
+  static const RE2 kStill("^(?:Not resolved|Still firing): |\\bstill ");
   Statement statement{.text = text};
   static const RE2 kNew("^Now firing: ");
   auto plain = text;
@@ -157,7 +157,7 @@ void add_sentences(std::string_view text, std::vector<Statement>& out) {
 }
 
 bool is_of_other_incident(const Statement& statement, const notify::NotifiedIncident& incident) {
-  static const RE2 kRemains("(?:Not resolved|Now firing): (.*)");
+  static const RE2 kRemains("(?:Not resolved|Now firing|Still firing): (.*)");
   std::string problem;
   return RE2::FullMatch(statement.text, kRemains, &problem) &&
          std::ranges::none_of(incident.alerts, [&](const model::NotifiedAlert* alert) {
@@ -168,8 +168,8 @@ bool is_of_other_incident(const Statement& statement, const notify::NotifiedInci
 // Takes the reason for sending from "Reminder (4 h): s3 of shop is down." Returns it if it says
 // something about the past. A severity is a label, and the sentence after it says what is resolved.
 std::string take_reason(std::string& title) {
-  // New problems lead a title, but its paragraph is about the end that follows them.
-  static const RE2 kNewFirst("^(Now firing: .*?) (Resolved.*)");
+  // Some problems lead a title, but its paragraph is about the end that follows them.
+  static const RE2 kNewFirst("^((?:Now|Still) firing: .*?) (Resolved.*)");
   RE2::Replace(&title, kNewFirst, "\\2 \\1");
   static const RE2 kReason(
       "^(?:Warning|CRITICAL|Info|Resolved|Escalated|(Acknowledged by [a-z, ]+?|Reminder "

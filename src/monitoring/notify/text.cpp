@@ -305,10 +305,8 @@ std::string title(const Notification& notification) {
   const auto similar = std::ranges::count(incidents, first.resolved(), &NotifiedIncident::resolved);
   auto state = news_of(notification, first);
   if (similar > 1) state += fmt::format(" ({} problems)", similar);
-  // A new problem comes before what has ended, and that before the problems that readers know.
   const auto& remains = notification.remains;
-  const auto known = std::ranges::find_if_not(
-      remains, [](const std::string& each) { return each.starts_with(alert::kNowFiring); });
+  const auto known = std::ranges::find_if_not(remains, &alert::leads_title);
   std::vector<std::string> sentences(remains.begin(), known);
   sentences.push_back(headline_of(state, first));
   sentences.insert(sentences.end(), known, remains.end());

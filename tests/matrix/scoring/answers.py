@@ -110,6 +110,12 @@ def is_since(alert_time, began):
     return seconds_of(alert_time) >= began - EARLY
 
 
+def said_in_message(title: str, steps: tuple, is_unrepaired: bool, rest: str = "") -> Said:
+    """`is_unrepaired`: an alert of the fault fires, and no fault has just ended. Otherwise good news states nothing about the fault."""
+    is_good_news = title.startswith("Resolved")
+    return Said("" if is_good_news and not is_unrepaired else title, steps, rest, is_good_news and is_unrepaired)
+
+
 def read_messages(fault, look, record):
     """Those with a firing alert that were sent until the next fault, or are about an alert that began in that time."""
     until = next_fault_after(fault, record.faults, record.ended)
@@ -121,9 +127,8 @@ def read_messages(fault, look, record):
         began = min((each.began for each in present), default=at)
         new = [alert for alert in firing(message) if is_since(alert["starts_at"], began)]
         steps = [text for alert in new for text in (alert["summary"], alert["next"] and alert["next"]["text"]) if text]
-        is_ended = message["title"].startswith("Resolved") and any(alert in own for alert in new) and not allows_past(at, present)
-        lead = "" if message["title"].startswith("Resolved") and not is_ended else message["title"]
-        yield Said(lead, tuple(steps), "\n".join(alert["detail"] for alert in new), is_ended), present
+        is_unrepaired = any(alert in own for alert in new) and not allows_past(at, present)
+        yield said_in_message(message["title"], tuple(steps), is_unrepaired, "\n".join(alert["detail"] for alert in new)), present
 
 
 def read_status(look, record):

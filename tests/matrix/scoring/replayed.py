@@ -6,7 +6,7 @@ import re
 
 from oracle.record import Fault
 from scoring.answers import (EARLY, EXPLAIN, INCIDENT, MESSAGES, STATUS, Answer, Said, allows_past, classify, is_in_past_tense, next_fault_after,
-                             overlapping, present_at)
+                             overlapping, present_at, said_in_message)
 from scoring.faults import HEALTHY
 from scoring.sequence import LATER
 
@@ -49,8 +49,9 @@ def read_messages(fault, faults, lines):
         present = present_at(at, faults)
         began = min((each.began for each in present), default=at)
         if alerts:
-            new = tuple(alert["text"] for alert in alerts if float(alert["since"]) >= began - EARLY)
-            yield Said("" if title.startswith("Resolved") else title, new), present
+            new = [alert for alert in alerts if float(alert["since"]) >= began - EARLY]
+            has_own_alert = any(fault.began <= float(alert["since"]) < until for alert in new)
+            yield said_in_message(title, tuple(alert["text"] for alert in new), has_own_alert and not allows_past(at, present)), present
 
 
 def answers_in(timeline):

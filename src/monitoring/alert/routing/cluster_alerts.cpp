@@ -17,6 +17,17 @@ namespace {
 constexpr std::chrono::seconds kNextScrape{15};
 constexpr std::size_t kMostRemaining = 2;
 
+// A problem that a stalling member or a slow disk has caused ends without a repair. "Resolved" as
+// the first word would tell a reader that nothing is left to do.
+bool may_bring_back(const model::NotifiedAlert& remaining, const model::NotifiedAlert& end) {
+  const auto cause = notified_problem_of(remaining);
+  const auto ended = notified_problem_of(end);
+  const bool comes_and_goes =
+      (kinds::kCrashLoop | kinds::kFlapping | kinds::kSlowDisk).has(cause.kind);
+  return comes_and_goes && remaining.incident == end.incident && !is_same_kind(cause, ended) &&
+         can_produce(cause, ended);
+}
+
 }  // namespace
 
 NotifiedProblems known_outside(const ClusterAlerts& alerts, const NotificationGroup& group,
@@ -79,12 +90,16 @@ void mention_recovery(model::NotifiedAlert& alert) {
     alert.summary.replace(at, kStill.size(), "The cluster works again");
 }
 
+bool leads_title(std::string_view remaining) {
+  return remaining.starts_with(kNowFiring) || remaining.starts_with(kStillFiring);
+}
+
 std::vector<std::string> describe_remaining(std::vector<const model::NotifiedAlert*> alerts,
-                                            const PreviousMessage* previous) {
+                                            const PreviousMessage* previous,
+                                            const model::NotifiedAlert* end) {
   sort_like_headline(alerts);
   NotifiedProblems named;
   std::vector<std::string> texts;
-  std::ptrdiff_t new_ones = 0;
   for (const auto* alert : alerts) {
     const auto problem = notified_problem_of(*alert);
     if (!is_over(problem, named)) continue;
@@ -92,10 +107,12 @@ std::vector<std::string> describe_remaining(std::vector<const model::NotifiedAle
     // These sentences are part of a title.
     const auto& title = alert->next.title;
     const bool is_new = previous != nullptr && !previous->had(*alert);
-    texts.insert(is_new ? texts.begin() + new_ones++ : texts.end(),
-                 std::string(is_new ? kNowFiring : "Not resolved: ") +
-                     (title.empty() ? first_sentence(alert->summary) : title));
+    const auto label = is_new                                           ? kNowFiring
+                       : end != nullptr && may_bring_back(*alert, *end) ? kStillFiring
+                                                                        : "Not resolved: ";
+    texts.push_back(std::string(label) + (title.empty() ? first_sentence(alert->summary) : title));
   }
+  std::ranges::stable_partition(texts, &leads_title);
   if (texts.size() <= kMostRemaining) return texts;
   const auto more = texts.size() - kMostRemaining;
   texts.resize(kMostRemaining);

@@ -55,13 +55,19 @@ class PreviousMessage {
   bool members_changed_ = false;
 };
 
-/// Begins the text of a problem that is new to the reader. Such texts lead the title of a message.
+/// Begins the text of a problem that is new to the reader.
 inline constexpr std::string_view kNowFiring = "Now firing: ";
+/// Begins the text of a problem that can bring back the one that has ended, at any moment.
+inline constexpr std::string_view kStillFiring = "Still firing: ";
+/// Whether a text of describe_remaining() comes before the good news in the title of a message.
+bool leads_title(std::string_view remaining);
 
 /// "Not resolved: s3 of shop is down." for the worst of these alerts, without those that others
-/// account for; at most three texts. Those of problems that `previous` did not have come first.
+/// account for; at most three texts. Those that lead the title come first. `end`: the alert whose
+/// end the message reports.
 std::vector<std::string> describe_remaining(std::vector<const model::NotifiedAlert*> alerts,
-                                            const PreviousMessage* previous = nullptr);
+                                            const PreviousMessage* previous = nullptr,
+                                            const model::NotifiedAlert* end = nullptr);
 
 /// For a message that is sent before the resolved notification of an outage: the cluster does not
 /// "still" work, but "again".

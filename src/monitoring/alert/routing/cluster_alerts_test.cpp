@@ -32,6 +32,29 @@ TEST(RemainingProblems, AreAtMostTwoAndANumber) {
                           "2 more problems are open."));
 }
 
+TEST(RemainingProblems, LeadTheTitleIfTheyCanBringBackWhatHasEnded) {
+  const struct {
+    const char* remaining;
+    const char* ended;
+    const char* incident;  ///< of what has ended; the remaining problem is in "a"
+    bool leads;
+  } table[] = {{"MemberFlapping", "NoLeader", "a", true},
+               {"etcdHighFsyncDurations", "LeaderChanges", "a", true},
+               {"MemberFlapping", "NoLeader", "b", false},
+               {"MemberFlapping", "MemberUnreachable", "a", false},
+               {"MemberFlapping", "AlarmNospace", "a", false},
+               {"MemberUnreachable", "QuorumLost", "a", false}};
+  for (const auto& row : table) {
+    auto remaining = notified(row.remaining, "m1");
+    remaining.incident = "a";
+    auto end = notified(row.ended, "m2");
+    end.incident = row.incident;
+    const auto text = describe_remaining({&remaining}, nullptr, &end).at(0);
+    EXPECT_EQ(leads_title(text), row.leads) << text << " After " << row.ended;
+    EXPECT_THAT(text, testing::StartsWith(row.leads ? "Still firing: " : "Not resolved: "));
+  }
+}
+
 TEST(Aftereffects, FadeOnlyAfterTheirCause) {
   const struct {
     const char* name;

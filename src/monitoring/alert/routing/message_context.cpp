@@ -65,7 +65,7 @@ void NotificationRouter::name_remaining_problems(model::Notification& message) c
       remaining.push_back(&alert);
   }
   message.remains = describe_remaining(std::move(remaining),
-                                       previous_message(end.cluster, message.channel));
+                                       previous_message(end.cluster, message.channel), &end);
 }
 
 // The alerts of an incident may reach one pager through several groups.
