@@ -6,7 +6,7 @@
 
 #include "alert/cause/diagnosis.hpp"
 #include "alert/engine.hpp"
-#include "alert/headline/problem.hpp"
+#include "alert/headline/ranking.hpp"
 
 namespace etcdmon::alert {
 
@@ -34,6 +34,15 @@ bool renew_cause(Alert& alert, model::Diagnosis found) {
     return false;
   alert.cause = std::make_shared<const model::Diagnosis>(std::move(found));
   return true;
+}
+
+// Some problems last for weeks, such as an old backup, and their step does not follow the cluster's
+// state. That of a database that is filling up changes with each part of a repair.
+bool needs_fresh_step(const Rule& rule, const Alert& alert) {
+  if (alert.severity == Severity::kInfo) return false;
+  return alert.severity == Severity::kCritical || rule.check ||
+         (kinds::kLittleSpace | kinds::kGrowth).has(rule.problem) ||
+         !is_standing(problem_of(alert.rule, alert.subject, alert.severity, alert.pending_since));
 }
 
 // A problem that returns without its first cause is another fault. True: the alert begins anew.
@@ -81,12 +90,15 @@ void Engine::renew_problem(AlertRecord& record, RuleDiagnoses& diagnoses, bool h
 // Reminders and escalations send the next step without a new event.
 void Engine::renew_advice(const RuleInput& input, Events& events) {
   if (!state_.empty()) {
-    const bool is_urgent = !events.empty() || std::ranges::any_of(state_, [](const auto& entry) {
-      return entry.second.alert.severity > Severity::kInfo;
+    const auto built_in = std::span(slots_).first(built_in_);
+    const bool is_urgent = !events.empty() || std::ranges::any_of(built_in, [](const Slot& slot) {
+      return std::ranges::any_of(slot.records, [&slot](const AlertRecord* record) {
+        return needs_fresh_step(*slot.active.rule, record->alert);
+      });
     });
     const bool changed = advice_.update(input, is_urgent);
     RuleDiagnoses diagnoses({input.seen, input.assessment, input.members, input.circumstances});
-    for (const auto& slot : std::span(slots_).first(built_in_)) {
+    for (const auto& slot : built_in) {
       for (auto* const record : slot.records) {
         auto& alert = record->alert;
         renew_problem(*record, diagnoses, changed, input, events);

@@ -18,6 +18,13 @@ bool is_calm(const model::Assessment& assessment, const MonitoringOptions& optio
          4 * options.pulse_interval <= options.metrics_interval;
 }
 
+int skippable_rounds(const MonitoringOptions& options) {
+  // Screens show the revision and the sizes of the last judgement.
+  constexpr std::chrono::seconds kOldestView{3};
+  const auto three_rounds = 3 * options.pulse_interval;
+  return three_rounds <= kOldestView && 2 * three_rounds <= options.metrics_interval ? 2 : 1;
+}
+
 bool is_routine(const model::StatusSample& answer, const model::MemberFacts& member) {
   if (!member.status || !member.pulse || !member.pulse->ok()) return false;
   const auto role = [](const model::StatusSample& status) {

@@ -29,6 +29,29 @@ TEST(Calm, NeedsAHealthyClusterAndRarePages) {
   }
 }
 
+TEST(Calm, SkipsASecondRoundOnlyWithoutNewEvidence) {
+  const struct {
+    std::chrono::milliseconds pulse;
+    std::chrono::milliseconds pages;
+    std::string_view steps;  ///< 'p': a page, 'n': news, 's': a skipped round, 'J': a judged one
+  } table[] = {{1s, 10s, "ssJssJ"},  {1s, 10s, "psJssJ"}, {1s, 10s, "spJssJ"}, {1s, 10s, "sspJ"},
+               {1s, 10s, "nJsnJss"}, {2s, 10s, "sJsJ"},   {1s, 5s, "sJsJ"}};
+  for (const auto& [pulse, pages, steps] : table) {
+    const int skippable = skippable_rounds({.pulse_interval = pulse, .metrics_interval = pages});
+    SkippedRounds rounds;
+    EXPECT_FALSE(rounds.skip()) << "nothing was judged yet";
+    rounds.on_judged(skippable);
+    for (const char step : steps) {
+      if (step == 'p') rounds.on_page();
+      if (step == 'n') rounds.on_news();
+      if (step == 's' || step == 'J') {
+        EXPECT_EQ(rounds.skip(), step == 's') << steps;
+      }
+      if (step == 'J') rounds.on_judged(skippable);
+    }
+  }
+}
+
 TEST(Calm, EndsWithAnyAnswerThatIsNews) {
   using Facts = model::MemberFacts;
   using Status = model::StatusSample;

@@ -135,7 +135,7 @@ Task<> Collector::stop() {
 }
 
 void Collector::changed(Urgency urgency) {
-  context_.may_skip_round = false;
+  context_.skipped_rounds.on_news();
   if (on_change_) on_change_(urgency);
 }
 
@@ -206,7 +206,8 @@ Task<> Collector::pulse(Duration lag) {
   if (pulses_.last_void) ++pulses_.voided;
   ++pulses_.completed;
   follow_up();
-  if (!std::exchange(context_.may_skip_round, false) || pulses_.last_void) changed(Urgency::kNow);
+  schedule_.rest_if_idle();
+  if (!context_.skipped_rounds.skip() || pulses_.last_void) changed(Urgency::kNow);
 }
 
 // Starts the requests that the answers to a pulse make necessary.

@@ -66,8 +66,8 @@ class Collector {
   /// While `needed`, the members are scraped every 2 s, and each page is judged at once.
   void set_metrics_needed_soon(bool needed);
 
-  /// After the judgement of a calm cluster: the next round is only reported if it brings news.
-  void set_calm(bool is_calm) { context_.may_skip_round = is_calm; }
+  /// Call it after each judgement. Up to this many rounds are only reported if they bring news.
+  void set_skippable_rounds(int rounds) { context_.skipped_rounds.on_judged(rounds); }
 
   /// While planned work runs, Observation::longest_pause is measured.
   void measure_pauses(bool is_on);

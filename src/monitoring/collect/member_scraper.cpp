@@ -207,6 +207,7 @@ Task<> MemberScraper::scrape(milliseconds timeout) {
   } else {
     facts_.metrics = metrics_.facts();
   }
+  context_.skipped_rounds.on_page();
   if (awaited) context_.changed(Urgency::kSoon);
   if (error) co_return;
   co_await look_for_gateway(steady_clock::now() + timeout);

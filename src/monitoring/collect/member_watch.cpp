@@ -184,7 +184,7 @@ Task<> MemberWatch::pulse() {
     on_missed(timed.outcome);
   }
   check_path_if_slow();
-  if (is_news || !context_.may_skip_round) context_.changed(Urgency::kSoon);
+  if (is_news || !context_.skipped_rounds.may_skip()) context_.changed(Urgency::kSoon);
 }
 
 void MemberWatch::check_path_if_slow() {

@@ -159,6 +159,16 @@ Stopwatch Schedule::time_request(Duration timeout) {
   return {own_delay_, now, timeout, pace_.slack()};
 }
 
+void Schedule::rest_if_idle() {
+  const auto beat = own_delay_->next_beat();
+  // A job that is due in the same slot wakes the loop anyway.
+  if (own_delay_.use_count() > 1 || beat == SteadyTime::max() ||
+      timeline_.next() <= beat + Timeline::kSlot)
+    return;
+  own_delay_->beat(std::chrono::steady_clock::now(), false);
+  timer_.cancel();
+}
+
 void Schedule::plan_wake_up() {
   if (std::min(timeline_.next(), own_delay_->next_beat()) < timer_.expiry()) timer_.cancel();
 }

@@ -131,6 +131,8 @@ class Schedule {
 
   /// Call it directly before a request is sent.
   Stopwatch time_request(Duration timeout);
+  /// Saves the wake-up for the next beat if no request is timed any more.
+  void rest_if_idle();
   const OwnDelay& own_delay() const { return *own_delay_; }
   const Pace& pace() const { return pace_; }
   /// `listener` is called when Pace::requests() or Pace::is_overloaded() has changed.

@@ -8,6 +8,7 @@
 
 #include "async/task_scope.hpp"
 #include "base/log.hpp"
+#include "collect/calm.hpp"
 #include "collect/options.hpp"
 #include "collect/schedule.hpp"
 #include "model/member.hpp"
@@ -32,7 +33,7 @@ struct WatchContext {
   /// The last member list that a member returned. Usually all are equal and share this one.
   model::MemberListPtr member_list;
   bool metrics_awaited = false;  ///< the judgement depends on the next pages of /metrics
-  bool may_skip_round = false;   ///< the cluster was calm, and all answers since were routine
+  SkippedRounds skipped_rounds{};
 
   std::function<void(Urgency)> changed;
   /// The result of a Status call or of an attempt to connect. Called for every pulse.

@@ -69,10 +69,10 @@ alert::EtcdAccess access_of(const ClusterOptions& cluster) {
 
 // The longest time between two steps: time alone changes some judgements. Each round of pulses ends
 // with a step, so a wait as long as a round would often cause a second one.
-Duration longest_wait(const collect::MonitoringOptions& monitoring, bool is_calm) {
+Duration longest_wait(const collect::MonitoringOptions& monitoring, int skippable_rounds) {
   constexpr std::chrono::milliseconds kSlack{250};
   const auto round = std::min<Duration>(monitoring.pulse_interval, monitoring.metrics_interval / 2);
-  return std::max<Duration>(round, std::chrono::seconds(1)) * (is_calm ? 2 : 1) + kSlack;
+  return std::max<Duration>(round, std::chrono::seconds(1)) * (1 + skippable_rounds) + kSlack;
 }
 
 }  // namespace
@@ -249,8 +249,8 @@ Task<> ClusterMonitor::run() {
     const auto now = std::chrono::steady_clock::now();
     // An alert must fire when its wait is over, not at the next pulse.
     const auto due = evaluator_.state.engine.next_due().value_or(SteadyTime::max());
-    const auto wait_until =
-        std::min({step_by_, now + longest_wait(collector_.monitoring(), is_calm(*view())), due});
+    const auto wait_until = std::min(
+        {step_by_, now + longest_wait(collector_.monitoring(), skippable_rounds(*view())), due});
     if (wait_until > now) {
       changed_.reset();
       co_await changed_.wait_until(wait_until);
@@ -266,7 +266,7 @@ void ClusterMonitor::step() {
   const auto output = evaluator_.step(collect_input());
   collector_.set_metrics_needed_soon(output.wants.metrics_soon);
   collector_.measure_pauses(output.view->maintenance != nullptr);
-  collector_.set_calm(output.is_published && is_calm(*output.view));
+  collector_.set_skippable_rounds(output.is_published ? skippable_rounds(*output.view) : 0);
   if (listener_.on_progress) listener_.on_progress(*output.view);
   dispatch(output.events);
   if (output.is_published && listener_.on_view) listener_.on_view(output.view);
@@ -303,9 +303,11 @@ void ClusterMonitor::dispatch(const evaluation::Events& events) {
 }
 
 // Commands and the library wait for fresh views, so only the daemon skips rounds.
-bool ClusterMonitor::is_calm(const model::ClusterView& view) const {
-  return listener_.notifier != nullptr && !view.maintenance &&
-         collect::is_calm(view.assessment, collector_.monitoring());
+int ClusterMonitor::skippable_rounds(const model::ClusterView& view) const {
+  const auto monitoring = collector_.monitoring();
+  const bool may_skip = listener_.notifier != nullptr && !view.maintenance &&
+                        collect::is_calm(view.assessment, monitoring);
+  return may_skip ? collect::skippable_rounds(monitoring) : 0;
 }
 
 }  // namespace etcdmon::app

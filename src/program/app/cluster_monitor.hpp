@@ -141,7 +141,7 @@ class ClusterMonitor {
   /// Published views keep the old circumstances, so a change copies them.
   template <class T>
   void set_circumstance(T alert::Circumstances::* part, T value);
-  bool is_calm(const model::ClusterView& view) const;
+  int skippable_rounds(const model::ClusterView& view) const;
 
   ClusterOptions options_;
   async::TaskScope scope_;

@@ -63,17 +63,17 @@ model::Conclusion conclude(const model::ClusterView& view, RankedView ranked,
                            std::optional<model::Lead> lead, std::span<const MetricLimit> limits,
                            const model::ClusterView* previous, const IncidentBook* incidents) {
   if (lead) explain_lead(view, ranked, *lead);
-  const auto of_alerts = problems_of_alerts(view);
+  auto of_alerts = problems_of_alerts(view);
   model::Conclusion conclusion{.entries = status_entries(view, ranked),
                                .ended = ended_problem(view, ranked.problems),
                                .alerts = alert_entries(of_alerts, previous),
                                .incident_leads = leads_of_incidents(view, ranked, of_alerts, lead)};
-  if (incidents != nullptr)
-    conclusion.incidents = summaries_of(*incidents, of_alerts, view.assessment.at.wall);
   find_worst(view, conclusion);
   order_alerts(view, previous, ranked, conclusion);
   conclusion.members = member_displays(view, of_alerts, limits);
   conclusion.exceeded = exceeded_by_cluster(view, conclusion.members, limits);
+  if (incidents != nullptr)
+    conclusion.incidents = summaries_of(*incidents, std::move(of_alerts), view.assessment.at.wall);
   const auto& worst = conclusion.worst_present;
   conclusion.is_critical = ranked.headline.tone == model::Tone::kCritical ||
                            (worst && worst->severity == Severity::kCritical);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <span>
+#include <string_view>
 #include <utility>
 
 #include "alert/engine_state.hpp"
@@ -85,19 +87,15 @@ model::IncidentSummary summary_of_open(const model::Incident& incident, std::vec
 }
 
 std::map<std::string, model::IncidentSummary, std::less<>> summaries_of(
-    const IncidentBook& incidents, std::span<const Problem> of_alerts, WallTime now) {
-  std::map<std::string, model::IncidentSummary, std::less<>> summaries;
-  for (std::size_t first = 0; first < of_alerts.size(); ++first) {
-    const auto& id = of_alerts[first].incident;
-    const auto* const incident =
-        id.empty() || summaries.contains(id) ? nullptr : incidents.find(id);
-    if (incident == nullptr) continue;
-    std::vector<Problem> firing;
-    for (const auto& problem : of_alerts.subspan(first)) {
-      if (problem.incident == id) firing.push_back(problem);
-    }
-    summaries.emplace(id, summary_of_open(*incident, std::move(firing), now));
+    const IncidentBook& incidents, std::vector<Problem> of_alerts, WallTime now) {
+  std::map<std::string_view, std::vector<Problem>> firing;
+  for (auto& problem : of_alerts) {
+    const auto* const incident = problem.fires ? incidents.find(problem.incident) : nullptr;
+    if (incident != nullptr) firing[incident->id].push_back(std::move(problem));
   }
+  std::map<std::string, model::IncidentSummary, std::less<>> summaries;
+  for (auto& [id, problems] : firing)
+    summaries.emplace(id, summary_of_open(*incidents.find(id), std::move(problems), now));
   return summaries;
 }
 

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <map>
-#include <span>
 #include <string>
 #include <vector>
 
@@ -22,6 +21,6 @@ model::IncidentSummary summary_of_open(const model::Incident& incident, std::vec
 
 /// For Conclusion::incidents. `of_alerts`: see problems_of_alerts().
 std::map<std::string, model::IncidentSummary, std::less<>> summaries_of(
-    const IncidentBook& incidents, std::span<const Problem> of_alerts, WallTime now);
+    const IncidentBook& incidents, std::vector<Problem> of_alerts, WallTime now);
 
 }  // namespace etcdmon::alert

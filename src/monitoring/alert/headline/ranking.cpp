@@ -36,10 +36,8 @@ std::optional<model::CauseKey> known_cause_of(const Problem& problem) {
   return problem.cause ? problem.cause->key() : problem.confirmed_cause;
 }
 
-// Whether the entry of `worse` says enough about `other`.
-bool covers(const Problem& worse, const Problem& other) {
-  const auto a = ref_of(worse);
-  const auto b = ref_of(other);
+// Whether the entry of `worse` says enough about `other`. `a` and `b` are their ref_of().
+bool covers(const Problem& worse, const ProblemRef& a, const Problem& other, const ProblemRef& b) {
   if (explains(a, b)) return true;
   if (a.since > b.until.value_or(a.since) || b.since > a.until.value_or(b.since)) return false;
   if (is_same_problem(a, b)) return true;
@@ -86,9 +84,12 @@ Problems rank_problems(std::vector<Problem> problems, WallTime now) {
 std::vector<std::size_t> leaders_of(std::span<const Problem> ranked) {
   std::vector<std::size_t> leaders;
   leaders.reserve(ranked.size());
+  std::vector<ProblemRef> refs;
+  refs.reserve(ranked.size());
   for (std::size_t i = 0; i < ranked.size(); ++i) {
+    refs.push_back(ref_of(ranked[i]));
     std::size_t first = 0;
-    while (first < i && !covers(ranked[first], ranked[i])) ++first;
+    while (first < i && !covers(ranked[first], refs[first], ranked[i], refs[i])) ++first;
     leaders.push_back(first == i ? i : leaders[first]);
   }
   return leaders;
