@@ -52,21 +52,24 @@ class NotifyingMonitor final : private Clock {
     monitor_.step(recorded);
     timeline_.add(monitor_.output());
     notifier_.route();
-    for (const auto* const incident : notifier_.router().incidents().all()) add_incident(*incident);
+    const auto all = notifier_.router().incidents().all();
+    for (const auto* const incident : all) add_incident(*incident, all);
     const auto& lead = monitor_.view().conclusion.lead;
     if (const auto text = lead ? lead->advice.text : "none"; std::exchange(step_, text) != text)
       timeline_.add_line(now_.wall, "next", text);
   }
 
-  void add_incident(const model::Incident& incident) {
+  void add_incident(const model::Incident& incident,
+                    const std::vector<const model::Incident*>& all) {
     const auto& view = monitor_.view();
     double newest = 0;
     for (const auto& alert : *view.alerts) {
       if (alert->incident == incident.id)
         newest = std::max(newest, timeline_.seconds_of(alert->pending_since));
     }
-    const auto headline = incident.ended_at ? alert::summary_of(incident).headline
-                                            : view.conclusion.incidents.at(incident.id).headline;
+    const auto headline = incident.ended_at
+                              ? alert::summary_of(incident, nullptr, nullptr, all).headline
+                              : view.conclusion.incidents.at(incident.id).headline;
     const auto text = fmt::format(
         "{} since [{:.1f}], newest alert [{:.1f}]: {} {} {} | {}", incident.id,
         timeline_.seconds_of(insight::times_of(incident, now_.wall).began), newest, incident.title,
@@ -98,11 +101,11 @@ class NotifyingMonitor final : private Clock {
 
 TEST(Sequences, HaveNoNewWrongAnswer) {
   // These numbers may only fall.
-  const std::map<std::string, int> wrong_answers{{"seed171065-part1", 0}, {"seed171065-part2", 0},
-                                                 {"seed171065-part3", 0}, {"seed171065-part4", 0},
-                                                 {"seed18193-part1", 0},  {"seed18193-part3", 0},
-                                                 {"seed8081-part1", 0},   {"seed8081-part2", 0},
-                                                 {"seed8081-part3", 0},   {"seed8081-part4", 0}};
+  const std::map<std::string, int> wrong_answers{
+      {"seed171065-part1", 0}, {"seed171065-part2", 0}, {"seed171065-part3", 0},
+      {"seed171065-part4", 0}, {"seed18193-part1", 0},  {"seed18193-part3", 0},
+      {"seed770870-part3", 0}, {"seed8081-part1", 0},   {"seed8081-part2", 0},
+      {"seed8081-part3", 0},   {"seed8081-part4", 0}};
   std::size_t replayed = 0;
   for (const auto& file : std::filesystem::directory_iterator(stories_folder() / "sequences")) {
     const auto name = file.path().stem().string();

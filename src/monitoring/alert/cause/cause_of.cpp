@@ -61,11 +61,12 @@ bool corrects(const RecordedCause& later, const RecordedCause& guess) {
 }
 
 // The cause of the previous problem is still found while its values fade. That a member is down is
-// not derived from values.
-bool has_only_faded(const RecordedCause& record, const ProblemRef& effect) {
+// not derived from values. `seen_until`: how long the effect is known to last, if it has not ended.
+bool has_only_faded(const RecordedCause& record, const ProblemRef& effect,
+                    WallTime seen_until = WallTime::max()) {
   return record.diagnosis.kind != CauseKind::kMemberDown && record.since < effect.since &&
          record.until && *record.until < effect.since + kFadesWithin &&
-         effect.until.value_or(WallTime::max()) > *record.until + kFadesWithin;
+         effect.until.value_or(seen_until) > *record.until + kFadesWithin;
 }
 
 // Each lost member also has a record of its own, which is older than the record of all of them.
@@ -113,6 +114,10 @@ const RecordedCause* cause_of(const ProblemRef& effect, std::span<const Recorded
   for (const auto& record : records) {
     if (!explains(record, effect) ||
         (at && !record.overlaps(*at - kFirstValues, *at + kFirstValues)))
+      continue;
+    // It says nothing about a problem for which it was never diagnosed.
+    if (has_only_faded(record, effect, at.value_or(WallTime::max())) &&
+        std::ranges::count(record.alerts, effect.alert) == 0)
       continue;
     const auto* cause = &record;
     for (const auto* next = correction_of(*cause, records);

@@ -128,6 +128,16 @@ TEST(CauseOf, FailuresThatSpanSeveralFaultsIsTheFaultOfTheMoment) {
   EXPECT_EQ(cause_of(failures, records, kProblemBegan + 90s), &records.at(1));
 }
 
+TEST(CauseOf, IsNotThatOfThePreviousFault) {
+  const std::vector records{recorded({CauseKind::kDisk, {"m1"}}, -2min, -1s, {"0a"})};
+  const auto failures = [](std::optional<WallTime> until) {
+    return ref_of("etcdHighNumberOfFailedGRPCRequests", {}, kProblemBegan, until);
+  };
+  EXPECT_EQ(cause_of(failures({}), records, kProblemBegan + 47s), nullptr);
+  EXPECT_EQ(cause_of(failures(kProblemBegan + 2min), records), nullptr);
+  EXPECT_EQ(cause_of(failures(kProblemBegan + 10s), records), &records.at(0)) << "its last effect";
+}
+
 TEST(CauseOf, ALostQuorumNamesAllMembersThatWereDownAtTheMoment) {
   const std::vector records{recorded({CauseKind::kMemberDown, {"m1"}, "process"}, 0s, 90s, {"0a"}),
                             recorded({CauseKind::kMemberDown, {"m1", "m2"}}, 1s, 50s, {"0a"})};

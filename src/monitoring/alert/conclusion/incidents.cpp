@@ -31,6 +31,8 @@ bool has_active_problem(const model::Incident& incident, std::span<const Problem
 std::optional<WallTime> first_start_of(const Problem& problem, const model::Incident& incident) {
   const auto& effect = incident.effect;
   if (effect.rule.empty() || problem.rule != effect.rule) return problem.since;
+  // Its alert may also count what happened in earlier incidents.
+  if (kinds::kRepetitions.has(ref_of(problem).kind)) return effect.since;
   return std::min(effect.since, problem.since.value_or(effect.since));
 }
 

@@ -557,6 +557,7 @@ TEST(IncidentHeadline, SaysWhetherAnotherIncidentAffectedApplications) {
                            std::string cluster) {
     model::Incident made{.id = rule, .cluster = std::move(cluster), .ended_at = WallTime(until)};
     made.effect = {.rule = std::move(rule), .since = WallTime(since), .until = WallTime(until)};
+    made.effect.level = impact_of(made.effect.rule, {});
     return made;
   };
   const auto member_down = incident("MemberUnreachable", 10min, 20min, "prod");

@@ -22,7 +22,8 @@ bool was_affected_by(const model::Incident& incident,
   };
   return std::ranges::any_of(others, [&](const model::Incident* other) {
     return start_of(*other) < end_of(incident) && start_of(incident) < end_of(*other) &&
-           other->id != incident.id && other->cluster == incident.cluster;
+           other->effect.level >= model::Impact::kSomeFail && other->id != incident.id &&
+           other->cluster == incident.cluster;
   });
 }
 

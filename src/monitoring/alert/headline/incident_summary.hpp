@@ -10,8 +10,8 @@
 namespace etcdmon::alert {
 
 /// For an incident that has ended, or that Conclusion::incidents lacks. `alert`: the one that fires
-/// in it, or nullptr. `cluster` is nullptr if its view is not known. `others`: the incidents during
-/// which requests failed.
+/// in it, or nullptr. `cluster` is nullptr if its view is not known. `others` has at least the
+/// incidents during which requests failed.
 model::IncidentSummary summary_of(const model::Incident& incident,
                                   const model::Alert* alert = nullptr,
                                   const model::ClusterView* cluster = nullptr,

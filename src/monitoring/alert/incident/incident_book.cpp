@@ -148,6 +148,9 @@ const IncidentRecord& IncidentBook::put(const model::Alert& alert, Now now) {
   if (was_known) part.problem.since = std::min(part.problem.since, earlier.problem.since);
   const auto worst_before = incident.effect.rule;
   add_effect(alert, incident.effect);
+  if (auto& effect = incident.effect;
+      incident.began_at && kinds::kRepetitions.has(ref_of(effect.rule, {}).kind))
+    effect.since = std::max(effect.since, *incident.began_at);
   // The cause of the earlier problem stays in the timeline.
   if (!worst_before.empty() && incident.effect.rule != worst_before) incident.analysis.reset();
   claim_outages(alert, incident);
@@ -169,12 +172,23 @@ IncidentBook::Part& IncidentBook::join(const model::Alert& alert, std::string_vi
   if (cause != parts_.end() && names_better(added, cause->second.problem))
     incident.cause = alert.id;
   // A count of restarts or elections goes back to those of earlier incidents.
-  if (incident.began_at &&
-      (match.reason == JoinReason::kNone || !kinds::kRepetitions.has(ref_of(added).kind)))
+  const bool may_count_earlier = kinds::kRepetitions.has(ref_of(added).kind) &&
+                                 (match.reason != JoinReason::kNone || has_other_source(alert));
+  if (incident.began_at && !may_count_earlier)
     incident.began_at = std::min(*incident.began_at, alert.pending_since);
   auto& part = parts_[alert.id];
   move(alert.id, part, entry);
   return part;
+}
+
+// Whether a known problem that can produce what the alert counts ended after that count began.
+bool IncidentBook::has_other_source(const model::Alert& alert) const {
+  const auto others = built_in_.find(alert.cluster);
+  const auto counted = ref_of(alert.rule, alert.subject);
+  return others != built_in_.end() && std::ranges::any_of(others->second, [&](const auto& id) {
+           const auto& earlier = parts_.at(id).problem;
+           return earlier.until >= alert.pending_since && can_produce(ref_of(earlier), counted);
+         });
 }
 
 // Among equal reasons, an open incident wins, then the more severe one, then the older one.

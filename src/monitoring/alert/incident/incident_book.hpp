@@ -80,6 +80,7 @@ class IncidentBook {
   using Parts = std::map<std::string, Part, std::less<>>;
 
   Part& join(const model::Alert& alert, std::string_view left, Now now);
+  bool has_other_source(const model::Alert& alert) const;
   Match best_match(const std::string& cluster, const std::string& alert_id, const Problem& added,
                    std::string_view left = {}) const;
   JoinReason reason_to_join(const std::string& known_id, const Problem& added) const;

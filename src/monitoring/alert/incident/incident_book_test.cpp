@@ -362,6 +362,29 @@ TEST(IncidentBook, BeginsWithTheEarliestOfItsAlerts) {
   }
 }
 
+TEST(IncidentBook, DoesNotBeginWithTheElectionsOfAnEarlierIncident) {
+  const struct {
+    const char* earlier;
+    Duration first_election_ago;
+    Duration began_ago;
+  } rows[] = {{"Partition", 5min, 0s}, {"Partition", 2min, 2min}, {"BackupAge", 5min, 5min}};
+  const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
+  for (const auto& row : rows) {
+    IncidentBook book;
+    auto earlier = alert_of("shop", row.earlier, "", Severity::kWarning);
+    earlier.pending_since = now.wall - 290s;
+    book.put(earlier, now);
+    earlier.cleared_at = now.wall - 200s;
+    book.resolve(earlier, now);
+    auto elections = alert_of("shop", "LeaderChanges", "", Severity::kWarning);
+    elections.pending_since = now.wall - row.first_election_ago;
+    const auto& incident = book.put(elections, now).incident;
+    EXPECT_EQ(incident.key, elections.id);
+    EXPECT_EQ(incident.began_at, now.wall - row.began_ago) << row.earlier;
+    EXPECT_EQ(incident.effect.since, incident.began_at) << row.earlier;
+  }
+}
+
 TEST(IncidentBook, ARestartKeepsIncidents) {
   const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
   IncidentBook before;

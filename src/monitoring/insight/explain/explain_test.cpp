@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "alert/headline/failed_requests.hpp"
 #include "base/moment.hpp"
 #include "base/rfc3339.hpp"
 
@@ -100,6 +101,26 @@ TEST(Explain, StatesObservationsWithoutCallingThemACause) {
   EXPECT_FALSE(found.occurrences.at(1).certainty);
   quiet.record(CauseKind::kDisk, "The disk of m1 is slow.", seconds(50));
   EXPECT_TRUE(explain(quiet.past()).problems.at(0).observations.empty());
+}
+
+TEST(Explain, RequestsThatFailDuringAnOutageHaveItsCause) {
+  QuietPast quiet;
+  quiet.record(CauseKind::kDisk, "The disk of m1 is slow.", minutes(3), seconds(5))
+      .diagnosis.members = {"m1"};
+  quiet.problem(std::string(alert::error_ratio_rule()), "", "Requests fail.", seconds(47)).fires =
+      false;
+  EXPECT_EQ(explain(quiet.past()).problems.at(0).cause.kind, CauseKind::kDisk);
+  quiet.problem("AlarmNospace", "", "The database is full.", seconds(49));
+  EXPECT_FALSE(explain(quiet.past()).problems.at(1).cause.is_known());
+}
+
+TEST(Explain, AHiddenProblemDoesNotKeepACauseThatHasEnded) {
+  for (const bool is_hidden : {false, true}) {
+    QuietPast quiet;
+    quiet.problem("HighLatency", "m1", "m1 is slow.", minutes(3)).is_hidden = is_hidden;
+    quiet.record(CauseKind::kCpu, "m1 lacks CPU.", minutes(2), seconds(58));
+    EXPECT_EQ(explain(quiet.past()).problems.at(0).cause.is_known(), !is_hidden);
+  }
 }
 
 TEST(Explain, ShowsAStoredCauseOfAKindThatIsNoLongerDiagnosed) {

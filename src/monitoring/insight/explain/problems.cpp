@@ -82,6 +82,22 @@ bool is_listed_as(const ExplainedProblem& listed, const Problem& problem) {
                                 alert::ref_of(problem.rule, problem.subject));
 }
 
+model::Diagnosis cause_at(std::optional<WallTime> at, const Problem& problem,
+                          const std::vector<Problem>& all, const RecordedPast& past) {
+  if (problem.cause) return *problem.cause;
+  // Requests that fail during an outage have its cause, even if that is not known.
+  const auto outage = std::ranges::find_if(all, [&problem](const Problem& other) {
+    return !problem.fires && problem.rule == alert::error_ratio_rule() &&
+           alert::kinds::kOutages.has(ref_of(other).kind) &&
+           explains(ref_of(other), ref_of(problem));
+  });
+  const auto* const record =
+      cause_of(ref_of(outage == all.end() ? problem : *outage), past.causes, at);
+  // While another problem hides it, it is not known to last longer than its cause.
+  if (record == nullptr || (problem.is_hidden && at && !record->overlaps(*at, *at))) return {};
+  return record->diagnosis;
+}
+
 std::vector<ExplainedProblem> with_causes(const std::vector<Problem>& problems,
                                           const RecordedPast& past, std::optional<WallTime> at) {
   std::vector<ExplainedProblem> listed;
@@ -101,11 +117,7 @@ std::vector<ExplainedProblem> with_causes(const std::vector<Problem>& problems,
       if (problem.until) same->past_text = alert::describe_past(problem);
     }
     if (!problem.alert_id.empty()) same->alerts.push_back(problem.alert_id);
-    if (same->cause.is_known()) continue;
-    if (problem.cause)
-      same->cause = *problem.cause;
-    else if (const auto* const record = cause_of(ref_of(problem), past.causes, at))
-      same->cause = record->diagnosis;
+    if (!same->cause.is_known()) same->cause = cause_at(at, problem, problems, past);
   }
   for (auto& one : listed) {
     if (!one.cause.is_known())

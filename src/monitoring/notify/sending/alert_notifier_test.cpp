@@ -313,6 +313,38 @@ TEST(AlertNotifier, AnOutageThatEndsWhileTheMonitorIsStoppedHasOnlyAMinimumLengt
   }
 }
 
+TEST(AlertNotifier, ARestartContinuesIncidentsWithTheirNotesUnlessTheClusterIsGone) {
+  for (const bool is_configured : {true, false}) {
+    SCOPED_TRACE(is_configured);
+    const auto store = store::StateStore::open({.path = ":memory:"}).value();
+    const auto save = [&store](store::Change change) {
+      for (const auto& render : std::exchange(change.render, {})) change.put.push_back(render());
+      ASSERT_TRUE(store->save(change));
+    };
+    const StoppedClock clock;
+    const auto event = no_leader();
+    AlertNotifier first(save, clock, {});
+    NotifiedCluster before;
+    before.alerts[event.alert.id].alert = event.alert;
+    before.step(first, {event}, clock.time);
+    const auto id = first.router().incident_of(event.alert.id);
+    ASSERT_TRUE(first.add_note(id, {.at = clock.time.wall, .by = "ann", .text = "on it"}));
+
+    const auto saved = AlertNotifier::Saved::read(*store).value();
+    AlertNotifier second(save, clock, {});
+    NotifiedCluster after;
+    if (is_configured) after = {second.load_alerts(saved, "prod")};
+    ASSERT_TRUE(second.restore(saved, clock.time.wall));
+    EXPECT_EQ(second.router().incident_of(event.alert.id), is_configured ? id : "");
+    EXPECT_EQ(after.incidents.find(id) != nullptr, is_configured);
+    second.route();
+    const auto incidents = AlertNotifier::Saved::read(*store).value().incidents;
+    ASSERT_EQ(incidents.size(), 1U);
+    EXPECT_EQ(incidents[0].incident.ended_at.has_value(), !is_configured);
+    EXPECT_EQ(incidents[0].incident.notes.size(), 1U);
+  }
+}
+
 // One character for each second. '.': the problem is not found; 'p': its alert is pending;
 // 'F': it fires.
 void play_second(const char* rule, char now, const StoppedClock& clock, alert::EngineState& state,

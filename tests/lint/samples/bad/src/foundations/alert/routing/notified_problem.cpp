@@ -1,0 +1,2 @@
+#include "alert/cause/diagnosis.hpp"  // expect: evaluation
+#include "alert/headline/ranking.hpp"
