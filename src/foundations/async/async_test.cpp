@@ -34,6 +34,24 @@ Task<int> forever(bool& ended) {
   co_return 0;
 }
 
+Task<std::optional<int>> value_after(Task<> wait, int value) {
+  co_await std::move(wait);
+  co_return value;
+}
+
+TEST(SleepUntilTick, EndsAtTheNextMultipleOfItsInterval) {
+  constexpr auto kInterval = 20ms;
+  const auto tick = [&] { return std::chrono::steady_clock::now().time_since_epoch() / kInterval; };
+  const auto began = tick();
+  std::vector<Task<std::optional<int>>> tasks;
+  tasks.push_back(value_after(sleep_until_tick(kInterval), 1));
+  const std::chrono::steady_clock::time_point next_tick((tick() + 1) * kInterval);
+  tasks.push_back(value_after(sleep_until(next_tick + 1ns), 2));
+  Loop loop;
+  EXPECT_EQ(run(loop, first_value(std::move(tasks))), 1);
+  EXPECT_GT(tick(), began);
+}
+
 TEST(WhenAll, KeepsInputOrder) {
   Loop loop;
   std::vector<Task<int>> tasks;

@@ -84,6 +84,21 @@ TEST(Timeline, ASlowdownThinsOutEachKindOfJobEvenly) {
   EXPECT_EQ(runs_at(SteadyTime(8s)).at(Paced::kAsOthers), 600);
 }
 
+TEST(Schedule, StopsItsBeatsOnlyWhenNoRequestIsTimed) {
+  Loop loop;
+  Schedule schedule(loop.get_executor());
+  const auto is_beating = [&] { return schedule.own_delay().next_beat() != SteadyTime::max(); };
+  {
+    const auto request = schedule.time_request(1s);
+    schedule.rest_if_idle();
+    EXPECT_TRUE(is_beating()) << "a delay of the monitor would count as the member's";
+  }
+  schedule.rest_if_idle();
+  EXPECT_FALSE(is_beating());
+  const auto next_request = schedule.time_request(1s);
+  EXPECT_TRUE(is_beating());
+}
+
 TEST(PhaseOf, IsStableAndInside) {
   EXPECT_EQ(phase_of("prod/8e9e05c52164694d", 10s), phase_of("prod/8e9e05c52164694d", 10s));
   for (const auto* name : {"a", "b", "c", ""}) {
