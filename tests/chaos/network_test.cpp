@@ -286,6 +286,19 @@ TEST_P(Network, PacketLossRaisesNoCriticalAlert) {
   heal();
 }
 
+TEST_P(Network, AnswersThatAreLostOnTheMonitorsLinkAreNotBlamedOnMembers) {
+  start();
+  for (std::size_t i = 0; i < etcd().size(); ++i) cluster_->lose_answers(i, 20);
+  monitor().until(
+      [](const model::ClusterView& view) {
+        return std::ranges::all_of(view.assessment.members, [](const auto& member) {
+          return member.has_lossy_link && member.state == model::State::kServing;
+        });
+      },
+      120s, "the monitor's own link is lossy");
+  heal();
+}
+
 ETCDMON_NEWEST_AND_NIGHTLY(Network);
 
 }  // namespace

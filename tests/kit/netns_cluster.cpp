@@ -198,6 +198,17 @@ void NetnsCluster::cut_from_monitor(std::size_t i) {
   state_->apply(i);
 }
 
+void NetnsCluster::lose_answers(std::size_t i, int percent) {
+  // TCP would notice a packet that its own host drops or holds, so it goes to an unused address.
+  const auto unused = state_->subnet.address(253);
+  state_->members.at(i).ip(
+      fmt::format("neigh replace {} lladdr 02:00:00:00:00:01 dev eth0\n", unused));
+  state_->rules.at(i).push_back(
+      fmt::format("add rule inet kit output ip daddr {} numgen random mod 100 < {} ip daddr set {}",
+                  monitor_address(), percent, unused));
+  state_->apply(i);
+}
+
 void NetnsCluster::heal() {
   for (std::size_t i = 0; i < state_->members.size(); ++i) {
     state_->rules[i].clear();

@@ -39,6 +39,8 @@ class NetnsCluster {
   /// Cuts each member of one side off from each member of the other.
   void split(const std::vector<std::size_t>& side, const std::vector<std::size_t>& other);
   void cut_from_monitor(std::size_t i);  ///< its peers still reach it
+  /// Loses a share of what member i sends to the monitor, but nothing in the other direction.
+  void lose_answers(std::size_t i, int percent);
   void heal();
 
  private:

@@ -40,9 +40,18 @@ void set_acknowledgement_timeout(SocketHandle socket, std::chrono::milliseconds 
 void set_low_water(SocketHandle socket, std::size_t bytes);
 /// The kernel's estimate.
 std::optional<std::chrono::microseconds> round_trip_time(SocketHandle socket);
-/// Sent packets that were lost: retransmissions, except for those that the peer has reported as
-/// duplicates. nullopt: the system does not count both.
-std::optional<std::uint32_t> lost_packets(SocketHandle socket);
+
+/// Since the connection was opened.
+struct PacketCounts {
+  /// Sent packets that were lost: retransmissions, except for those that the peer has reported as
+  /// duplicates.
+  std::uint32_t lost = 0;
+  /// Packets that arrived before an earlier one, which was lost or overtaken. Linux counts them
+  /// since 5.4.
+  std::uint32_t out_of_order = 0;
+};
+/// nullopt: the system does not count lost packets.
+std::optional<PacketCounts> packet_counts(SocketHandle socket);
 
 struct SocketWait {
   SocketHandle socket = -1;

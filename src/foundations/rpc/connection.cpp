@@ -82,9 +82,9 @@ class Connection::Core final : public Http2ConnectionOwner {
   Task<Result<std::unique_ptr<MessageStream>>> open(Call call, HalfClose half_close);
   bool up() const { return current_ && current_->state() == Http2Session::State::kUp; }
 
-  std::optional<std::uint32_t> lost_packets() const {
+  std::optional<os::PacketCounts> packet_counts() const {
     const auto* const stream = up() ? current_->stream() : nullptr;
-    return stream == nullptr ? std::nullopt : os::lost_packets(stream->native_handle());
+    return stream == nullptr ? std::nullopt : os::packet_counts(stream->native_handle());
   }
 
   const ConnectionOptions& options() const { return options_; }
@@ -325,8 +325,8 @@ bool Connection::up() const {
 const std::vector<net::Certificate>& Connection::peer_certificates() const {
   return core_->certificates();
 }
-std::optional<std::uint32_t> Connection::lost_packets() const {
-  return core_->lost_packets();
+std::optional<os::PacketCounts> Connection::packet_counts() const {
+  return core_->packet_counts();
 }
 const ConnectionOptions& Connection::options() const {
   return core_->options();

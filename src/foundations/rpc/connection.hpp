@@ -16,6 +16,7 @@
 #include "base/clock.hpp"
 #include "base/log.hpp"
 #include "net/stream.hpp"
+#include "os/socket.hpp"
 #include "rpc/metadata.hpp"
 
 namespace etcdmon::rpc {
@@ -132,9 +133,8 @@ class Connection {
   bool up() const;
   /// The server's certificates of the current or last connection; empty without TLS.
   const std::vector<net::Certificate>& peer_certificates() const;
-  /// How many packets of the current connection were lost on their way to the server. nullopt:
-  /// there is no connection, or the system does not count them.
-  std::optional<std::uint32_t> lost_packets() const;
+  /// Of the current connection. nullopt: there is none, or the system does not count them.
+  std::optional<os::PacketCounts> packet_counts() const;
   const ConnectionOptions& options() const;
 
  private:

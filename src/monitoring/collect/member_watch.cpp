@@ -172,7 +172,7 @@ Task<> MemberWatch::pulse() {
     is_news = !is_routine(*status, facts_);
     const bool has_new_page =
         facts_.metrics && facts_.status && facts_.metrics->at > facts_.status->received;
-    losses_.add_pulse(connection->lost_packets(), facts_, status->received);
+    losses_.add_pulse(connection->packet_counts(), status->sent, status->received, facts_);
     on_status(*status, timed.is_measured);
     if (has_timed_out(facts_.scrape) ||
         (has_new_page && scraper_.metrics().may_lack_descriptors(steady_clock::now())))

@@ -5,7 +5,6 @@
 
 #include "net/endpoint.hpp"
 #include "net/stream.hpp"
-#include "os/socket.hpp"
 
 namespace etcdmon::collect {
 
@@ -23,6 +22,10 @@ constexpr auto kHandshakeTimeout = 2500ms;
 constexpr int kRoundTripsOfAnswer = 4;
 // Longer than a link that loses one packet in a hundred usually goes without a loss.
 constexpr auto kLossCounts = 3min;
+// TCP waits at least this long before it repeats the last packet of an answer.
+constexpr auto kRetransmission = 200ms;
+// How long a gap between received packets shows that the link loses answers.
+constexpr auto kGapCounts = 30s;
 // Of a round trip. Members that are all this far away share the monitor's long link.
 constexpr auto kLongLink = 20ms;
 
@@ -74,18 +77,26 @@ Task<> check_path(net::Resolver& resolver, model::MemberFacts& facts) {
   if (cause == Cause::kTimeout || cause == Cause::kUnreachable) facts.path.silent_at = began;
 }
 
-void LossCounter::add_pulse(std::optional<std::uint32_t> lost, model::MemberFacts& facts,
-                            SteadyTime now) {
+void LossCounter::add_pulse(std::optional<os::PacketCounts> packets, SteadyTime sent,
+                            SteadyTime now, model::MemberFacts& facts) {
   auto& path = facts.path;
   if (std::exchange(connects_, facts.connection.connects) != facts.connection.connects)
-    lost_.reset();
+    packets_.reset();
   if (path.lost_at && now - *path.lost_at > kLossCounts) path.losses = 0;
+  if (!packets) return;
+  // A retransmission may turn out to be a duplicate.
+  if (packets_) packets->lost = std::max(packets->lost, packets_->lost);
+  const auto before = std::exchange(packets_, packets);
   // What is lost during an outage says nothing about a link that works again.
-  if (lost_ && lost > lost_ && facts.missed == 0) {
+  if (!before || facts.missed > 0) return;
+  // Only the sender counts lost packets. The receiver sees gaps, but so it does on a link that
+  // reorders packets without delaying any answer.
+  if (packets->out_of_order > before->out_of_order) gap_at_ = now;
+  const bool lost_answer = now - sent >= kRetransmission && gap_at_ >= now - kGapCounts;
+  if (packets->lost > before->lost || lost_answer) {
     ++path.losses;
     path.lost_at = now;
   }
-  lost_ = std::max(lost_, lost);
 }
 
 bool is_own_link_lossy(const model::Observation& seen) {

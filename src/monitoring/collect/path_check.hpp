@@ -7,6 +7,7 @@
 #include "async/task.hpp"
 #include "collect/watch_context.hpp"
 #include "model/observation.hpp"
+#include "os/socket.hpp"
 
 namespace etcdmon::collect {
 
@@ -20,12 +21,14 @@ Task<> check_path(net::Resolver& resolver, model::MemberFacts& facts);
 /// Counts the pulses to one member that lost a packet, and still succeeded.
 class LossCounter {
  public:
-  /// Call it after each successful pulse, before `facts` has it. `lost`: all packets that the
-  /// connection has lost; nullopt: not known.
-  void add_pulse(std::optional<std::uint32_t> lost, model::MemberFacts& facts, SteadyTime now);
+  /// Call it after each successful pulse, before `facts` has it. `packets`: of its connection;
+  /// nullopt: not known.
+  void add_pulse(std::optional<os::PacketCounts> packets, SteadyTime sent, SteadyTime now,
+                 model::MemberFacts& facts);
 
  private:
-  std::optional<std::uint32_t> lost_{};
+  std::optional<os::PacketCounts> packets_{};
+  std::optional<SteadyTime> gap_at_{};  ///< when a packet last arrived out of order
   std::uint64_t connects_ = 0;
 };
 

@@ -40,7 +40,8 @@ TEST(LossCounter, CountsOnlyLossesOfALinkThatWorks) {
   model::MemberFacts facts;
   LossCounter counter;
   const auto pulse = [&](std::optional<std::uint32_t> lost, Duration after) {
-    counter.add_pulse(lost, facts, now + after);
+    const auto packets = lost ? std::optional(os::PacketCounts{.lost = *lost}) : std::nullopt;
+    counter.add_pulse(packets, now + after, now + after + 1ms, facts);
     return facts.path.losses;
   };
   EXPECT_EQ(pulse(2, 0s), 0U) << "they were lost before";
@@ -51,6 +52,33 @@ TEST(LossCounter, CountsOnlyLossesOfALinkThatWorks) {
   EXPECT_EQ(pulse(9, 8s), 1U) << "an outage";
   facts.missed = 0;
   EXPECT_EQ(pulse(9, 4min), 0U);
+}
+
+TEST(LossCounter, CountsALateAnswerOnlyAfterAGapInTheReceivedPackets) {
+  const struct {
+    const char* name;
+    std::uint32_t out_of_order;
+    std::uint32_t missed;
+    Duration answer_after;
+    Duration took;
+    std::uint32_t losses;
+  } table[] = {{"a lost answer", 1, 0, 5s, 210ms, 1},
+               {"a slow member", 0, 0, 5s, 900ms, 0},
+               {"a link that reorders packets", 50, 0, 5s, 2ms, 0},
+               {"a slow member, long after a gap", 1, 0, 40s, 900ms, 0},
+               {"a slow member after an outage", 1, 3, 5s, 900ms, 0}};
+  const SteadyTime now{24h};
+  for (const auto& row : table) {
+    model::MemberFacts facts;
+    LossCounter counter;
+    const os::PacketCounts packets{.out_of_order = 7 + row.out_of_order};
+    counter.add_pulse(os::PacketCounts{.out_of_order = 7}, now - 1s, now - 1s, facts);
+    facts.missed = row.missed;
+    counter.add_pulse(packets, now, now, facts);
+    facts.missed = 0;
+    counter.add_pulse(packets, now + row.answer_after, now + row.answer_after + row.took, facts);
+    EXPECT_EQ(facts.path.losses, row.losses) << row.name;
+  }
 }
 
 TEST(OwnLink, IsLossyIfAllMembersAreAlike) {

@@ -53,7 +53,7 @@ class EndpointConnection {
   const std::vector<net::Certificate>& peer_certificates() const {
     return connection_.peer_certificates();
   }
-  std::optional<std::uint32_t> lost_packets() const { return connection_.lost_packets(); }
+  std::optional<os::PacketCounts> packet_counts() const { return connection_.packet_counts(); }
 
  private:
   rpc::Connection connection_;

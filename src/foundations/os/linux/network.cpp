@@ -27,18 +27,23 @@ std::optional<std::chrono::microseconds> round_trip_time(SocketHandle socket) {
   return std::chrono::microseconds(info.tcpi_rtt);
 }
 
-std::optional<std::uint32_t> lost_packets(SocketHandle socket) {
-  // The kernel's tcp_info since Linux 4.19. That of glibc ends with tcpi_total_retrans.
-  struct alignas(8) {
+std::optional<PacketCounts> packet_counts(SocketHandle socket) {
+  // The kernel's tcp_info, which has dsack_dups since Linux 4.19. That of glibc ends with
+  // tcpi_total_retrans.
+  struct alignas(8) Info {
     std::array<std::byte, 100> before;
     std::uint32_t total_retrans;
     std::array<std::byte, 112> between;
     std::uint32_t dsack_dups;
+    std::uint32_t reord_seen;
+    std::uint32_t rcv_ooopack;
   } info{};
   socklen_t size = sizeof(info);
-  if (::getsockopt(socket, IPPROTO_TCP, TCP_INFO, &info, &size) != 0 || size < sizeof(info))
+  if (::getsockopt(socket, IPPROTO_TCP, TCP_INFO, &info, &size) != 0 ||
+      size < offsetof(Info, reord_seen))
     return std::nullopt;
-  return info.total_retrans - std::min(info.total_retrans, info.dsack_dups);
+  return PacketCounts{.lost = info.total_retrans - std::min(info.total_retrans, info.dsack_dups),
+                      .out_of_order = info.rcv_ooopack};
 }
 
 const std::optional<std::string>& system_authorities() {

@@ -94,7 +94,7 @@ std::optional<std::chrono::microseconds> round_trip_time(SocketHandle socket) {
   return std::chrono::microseconds(facts.round_trip_us);
 }
 
-std::optional<std::uint32_t> lost_packets(SocketHandle /*socket*/) {
+std::optional<PacketCounts> packet_counts(SocketHandle /*socket*/) {
   return std::nullopt;
 }
 
