@@ -100,12 +100,13 @@ class NotifyingMonitor final : private Clock {
 };
 
 TEST(Sequences, HaveNoNewWrongAnswer) {
-  // These numbers may only fall.
+  // These numbers may only fall. The recording of seed 593123 has no packet losses, although the
+  // monitor's link was lossy, so its replay calls a member slow.
   const std::map<std::string, int> wrong_answers{
       {"seed171065-part1", 0}, {"seed171065-part2", 0}, {"seed171065-part3", 0},
       {"seed171065-part4", 0}, {"seed18193-part1", 0},  {"seed18193-part3", 0},
-      {"seed770870-part3", 0}, {"seed8081-part1", 0},   {"seed8081-part2", 0},
-      {"seed8081-part3", 0},   {"seed8081-part4", 0}};
+      {"seed593123-part1", 1}, {"seed770870-part3", 0}, {"seed8081-part1", 0},
+      {"seed8081-part2", 0},   {"seed8081-part3", 0},   {"seed8081-part4", 0}};
   std::size_t replayed = 0;
   for (const auto& file : std::filesystem::directory_iterator(stories_folder() / "sequences")) {
     const auto name = file.path().stem().string();

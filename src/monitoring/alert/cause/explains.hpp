@@ -20,6 +20,8 @@ namespace etcdmon::alert {
 inline constexpr std::chrono::seconds kMeasuredWithin{75};
 /// Until a problem is this old, another diagnosis corrects its first one.
 inline constexpr std::chrono::seconds kCorrectedWithin{90};
+/// A problem that an outage hides is last seen at most this long before the outage begins.
+inline constexpr std::chrono::seconds kHiddenWithin{5};
 
 /// What the table needs to know about a problem. The strings belong to the caller.
 struct ProblemRef {

@@ -213,7 +213,15 @@ bool has_moved(const model::Alert& alert, const ClusterView& cluster) {
   });
 }
 
-// Without a quorum, nothing proves that the problem of a member has ended.
+// Without a quorum, nothing proves that the problem of a member has ended, unless it was seen to
+// end before.
+bool can_prove_end(const model::Alert& alert, const model::Assessment& assessment) {
+  if (assessment.quorum.has_quorum != false)
+    return assessment.quorum.has_quorum == true && assessment.healthy.has_value();
+  const auto lost_at = assessment.at.wall - (assessment.at.steady - assessment.service.since);
+  return alert.cleared_at && *alert.cleared_at + kHiddenWithin < lost_at;
+}
+
 bool is_over(const model::Alert& alert, const Problem& problem, const ClusterView& cluster) {
   const auto& assessment = cluster.assessment;
   const auto check = model::parse_check(alert.rule);
@@ -234,7 +242,7 @@ bool is_over(const model::Alert& alert, const Problem& problem, const ClusterVie
                        (alert.evidence == Evidence::kHidden && assessment.healthy == true);
   if (problem.kind == HeadlineKind::kOther && !is_about_health)
     return (is_gone && alert.cleared_at) || is_within_limit(alert, cluster);
-  if (assessment.quorum.has_quorum != true || !assessment.healthy) return false;
+  if (!can_prove_end(alert, assessment)) return false;
   if (kind_of(alert.rule, {}) == HeadlineKind::kOneMoreFailure)
     return assessment.quorum.failures_tolerated > 0;
   if (problem.kind == HeadlineKind::kCertificateExpired) return problem.since > assessment.at.wall;

@@ -12,8 +12,6 @@ namespace {
 
 // Certificates that were issued together expire within this time.
 constexpr std::chrono::seconds kExpireTogether{15};
-// A problem that an outage hides is last seen at most this long before the outage begins.
-constexpr std::chrono::seconds kHiddenWithin{5};
 constexpr std::chrono::minutes kDiagnosisReachesBack{2};
 
 bool is_alarm(ProblemKind kind) {
@@ -117,10 +115,11 @@ JoinReason join_reason(const Problem& added, const Problem& known) {
       (kinds::kFlapping | kinds::kCrashLoop).has(other.kind) && kinds::kFailures.has(one.kind) &&
       (known.until ? !shares_cause(added, known) : causes_differ(added, known));
   const bool overlap = fires && !follows_series && (!known.until || added.since <= known.until);
-  // An outage hides the end of an alarm that was disarmed before it began.
-  const bool was_disarmed =
-      is_alarm(other.kind) && !is_same && known.until && *known.until + kHiddenWithin < added.since;
-  if (overlap || (known.fires && known.is_hidden && !was_disarmed)) {
+  // An outage delays the resolution of a problem that had already ended, but only continues that
+  // problem if it may have the same cause. An alarm never costs the quorum.
+  const bool had_ended = !is_same && known.until && *known.until + kHiddenWithin < added.since &&
+                         (is_alarm(other.kind) || causes_differ(added, known));
+  if (overlap || (known.fires && known.is_hidden && !had_ended)) {
     if (is_same) return JoinReason::kSameProblem;
     if (are_one_outage(one.kind, other.kind) && !would_hide(known, added))
       return is_alarm(one.kind) || is_alarm(other.kind) ? JoinReason::kOtherOutage

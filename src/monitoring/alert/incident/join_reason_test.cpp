@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -124,6 +125,29 @@ TEST(IncidentsOfProblems, FollowTheirCauses) {
   };
   for (const auto& row : table)
     EXPECT_EQ(incidents_of_staged(row.problems), row.incidents) << row.name;
+}
+
+TEST(JoinReason, AnOutageContinuesAHiddenProblemUnlessThatHadEndedAndHasAnotherCause) {
+  const WallTime outage_began(1'760'000'000s);
+  const CauseKey cut{CauseKind::kNetwork, {"m1"}, "cut"};
+  const CauseKey down{CauseKind::kMemberDown, {"m2", "m3"}};
+  const struct {
+    std::chrono::seconds ended_before;
+    std::optional<CauseKey> cause;
+    JoinReason expected;
+  } table[] = {{13s, down, JoinReason::kNone},
+               {2s, down, JoinReason::kSameOutage},
+               {13s, cut, JoinReason::kSameOutage},
+               {13s, std::nullopt, JoinReason::kSameOutage}};
+  for (const auto& row : table) {
+    auto partition = problem_of("Partition", {}, model::Severity::kWarning, outage_began - 100s);
+    partition.until = outage_began - row.ended_before;
+    partition.is_hidden = true;
+    partition.confirmed_cause = cut;
+    auto outage = problem_of("QuorumLost", {}, model::Severity::kCritical, outage_began);
+    outage.confirmed_cause = row.cause;
+    EXPECT_EQ(join_reason(outage, partition), row.expected) << &row - table;
+  }
 }
 
 }  // namespace
