@@ -78,7 +78,7 @@ week:
     user_sees: When faults overlap, a resolved notification may name a problem that was not notified by itself.
 
   - mistake: 'nothing new: {s3} of {shop} [is|are] down'
-    seeds: [4617, 19645, 24305, 25928, 28323]
+    seeds: [4617, 24305, 25928, 28323]
     user_sees: &repeated When one of several faults changes, a problem that you already know may be notified again.
   - mistake: 'nothing new: Network fault in {shop}: {s3} may be cut off from the leader {s1}'
     seeds: [8776]

@@ -115,6 +115,8 @@ TEST(FixedFailures, StayFixed) {
       random_steps(19491),
       // Failing requests are notified once.
       random_steps(2550),
+      // A member that stays down is notified once.
+      random_steps(19645),
       // The duration of failing requests beside another fault.
       random_steps(10387),
       // The duration of a problem whose member has left.
