@@ -41,6 +41,8 @@ constexpr auto kOutageKinds = std::to_array<OutageKind>({
 struct OutageSpan {
   WallTime from;
   WallTime until;
+  /// The last time that it returned, also after a repair that the monitor need not notice.
+  std::optional<WallTime> returned_at{};
 };
 
 std::vector<OutageSpan> spans_of(const OutageKind& kind, const std::vector<Truth::Moment>& history,
@@ -58,10 +60,10 @@ std::vector<OutageSpan> spans_of(const OutageKind& kind, const std::vector<Truth
                                 [&](WallTime at) {
                                   return at > spans.back().until - kAroundRestart && at <= from;
                                 })));
-    if (continues)
-      spans.back().until = until;
-    else
-      spans.push_back({from, until});
+    const bool returns = !spans.empty() && from > spans.back().until;
+    if (!continues) spans.push_back({from, until});
+    spans.back().until = until;
+    if (returns) spans.back().returned_at = from;
   }
   return spans;
 }
@@ -74,8 +76,10 @@ class OutageReview {
   void add_mistakes(std::vector<Mistake>& mistakes) const {
     const auto spans = spans_of(kind_, history_, week_);
     for (std::size_t i = 0; i < spans.size(); ++i) {
-      const auto& [from, until] = spans[i];
-      const bool is_repeated = i > 1 && from - spans[i - 1].from < kRepeatedOutageRingsWithin;
+      const auto from = spans[i].from;
+      const auto until = spans[i].until;
+      const auto last_return = i > 0 ? spans[i - 1].returned_at : std::nullopt;
+      const bool is_repeated = last_return && from - *last_return < kRepeatedOutageRingsWithin;
       // A new destination, or a monitor without its state, must ring again.
       std::vector<WallTime> starts{from};
       for (const auto at : week_.new_beginnings()) {

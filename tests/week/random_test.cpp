@@ -263,6 +263,17 @@ TEST(Disturbances, ARepairedOutageRingsAgainAfterAnotherOne) {
   }
 }
 
+TEST(Disturbances, AnOutageThatKeepsReturningRingsOnceInEachWindow) {
+  using enum Action;
+  // The first repair lasts only a few seconds.
+  const Steps steps{{1800s, kFill, 100},
+                    {2400s, kFreeSpace, 0},
+                    {2427s, kFill, 100},
+                    {2454s, kFreeSpace, 0},
+                    {2484s, kFill, 100}};
+  EXPECT_EQ(describe_pages(steps, 0), "");
+}
+
 TEST(RandomDisturbances, LoseNoPage) {
   constexpr int kMostShown = 5;
   const auto count = from_environment("ETCDMON_SEQUENCES", 1'500) / 2;
