@@ -131,6 +131,10 @@ TEST(FixedFailures, StayFixed) {
       random_steps(3868),
       random_steps(10983),
       random_steps(28702),
+      // A repaired link is seen to work while a third member is down.
+      random_steps(1614),
+      // Requests fail because of a cut link, not because another member begins to defragment.
+      {{3000s, kCutLink, 1}, {3307s, kFreeSpace, 0}},
       // Redundancy does not return while a link is cut.
       random_steps(27095),
       random_steps(27835),

@@ -109,13 +109,19 @@ Diagnosis RuleDiagnoses::of(std::string_view rule, std::string_view subject) {
   const auto member = member_of(cluster, subject);
   const auto about = member && kind != ProblemKind::kNoQuorum ? subject_of(cluster.facts(*member))
                                                               : std::string(subject);
-  const auto fits = [&](const Diagnosis& cause) { return sustains(cause.key(), rule, about); };
+  auto cause = find_cause_of_subject(cluster, *known, subject);
+  // A fault of the member itself explains its problem better than that of another member.
+  const auto is_own = [&about](const Diagnosis& found) {
+    return found.is_confident() && std::ranges::count(found.members, about) > 0;
+  };
+  const auto fits = [&](const Diagnosis& other) {
+    return sustains(other.key(), rule, about) && (is_own(other) || !is_own(cause));
+  };
   if (!shared_) shared_ = Shared{diagnose_requests(symptoms_), stated_causes(symptoms_)};
   const auto& of_requests = shared_->of_requests;
   if (of_requests.blocks && fits(of_requests)) return of_requests;
   const auto stated = std::ranges::find_if(shared_->stated, fits);
   if (stated != shared_->stated.end()) return *stated;
-  auto cause = find_cause_of_subject(cluster, *known, subject);
   // What was measured about a member or a link says more than slowness does, except about slowness.
   if ((!cause.is_confident() || kinds::kSymptoms.has(kind)) && fits(of_requests) &&
       suffices(of_requests, cluster, kind, member))

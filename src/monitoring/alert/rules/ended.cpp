@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 
@@ -114,6 +115,17 @@ bool is_contradicted_by_cut(const Rule& rule, const model::Assessment& assessmen
          (rule.ended.needs == kLinksWork || rule.meaning.kind == HeadlineKind::kOneMoreFailure);
 }
 
+// The alert's cause is one cut link, and messages pass it again in both directions.
+bool is_cut_link_up(const model::Alert& alert, const model::PeerMatrix& peers) {
+  if (!alert.cause || alert.cause->culprit != model::culprits::kCut) return false;
+  std::vector<std::size_t> ends;
+  for (std::size_t i = 0; i < peers.names.size(); ++i) {
+    if (std::ranges::count(alert.cause->members, peers.names[i]) > 0) ends.push_back(i);
+  }
+  return ends.size() == 2 && peers.at(ends[0], ends[1]) == model::LinkState::kUp &&
+         peers.at(ends[1], ends[0]) == model::LinkState::kUp;
+}
+
 // The links of a member are not known to work while it is down, or has only just returned. But a
 // partition that was still found long after a member went down was between the others.
 std::string_view problem_of_links(const RuleInput& input, const model::Alert& alert) {
@@ -121,6 +133,7 @@ std::string_view problem_of_links(const RuleInput& input, const model::Alert& al
   const auto& assessment = input.assessment;
   const auto now = input.seen.at;
   if (model::is_cut(assessment.partition)) return kLinksAreCut;
+  if (is_cut_link_up(alert, assessment.peers)) return {};
   const auto last_found = now.steady - (now.wall - alert.cleared_at.value_or(now.wall));
   const bool are_all_up = assessment.quorum.available >= assessment.quorum.voters;
   const bool has_unknown_link =
