@@ -264,7 +264,8 @@ TEST_P(Trouble, EnablingAuthenticationIsNotReportedWithCredentials) {
   RecordedMonitor monitor(
       watch(cluster, [](auto& collect) { collect.credentials = login("root", "root-password"); }));
   monitor.until(all_healthy(3), 10s, "healthy before");
-  EXPECT_EQ(logins(cluster), 0);
+  monitor.stays(all_healthy(3), 3s, "healthy without authentication");
+  EXPECT_EQ(logins(cluster), 1) << "one login shows that authentication is turned off";
   monitor.clear();
   cluster.enable_auth("root-password");
   const auto before = logins(cluster);
