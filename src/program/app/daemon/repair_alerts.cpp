@@ -84,7 +84,7 @@ model::Advice recovery_advice(const std::string& cluster,
         "list", cluster);
   if (wait->reason == Wait::kApproval && plan != nullptr && !runs)
     return approve_repair(
-        "Approve the repair. It discards old revisions and defragments members where that frees "
+        "Approve the repair. It discards old revisions, defragments where that frees "
         "space, and disarms the alarm.",
         *plan);
   auto text = fmt::format("The monitor's repair is waiting: {}.", wait->text);
