@@ -29,8 +29,6 @@ RECORDING = "command-results.jsonl.gz"
 MAPS = {"labels", "annotations", "detail"}
 # A busy machine can make a cluster unhealthy for a moment, so these are repeated.
 DEPEND_ON_HEALTH = ("status", "check", "health", "member add", "maintenance start", "bench write", "ctl endpoint")
-# The changelog has the upgrade step of each.
-REMOVED = {"explain": {f".findings[].{name} is missing" for name in ("surprise", "metric", "usual", "value")}}
 TYPES = {bool: "boolean", int: "number", float: "number", str: "string"}
 
 
@@ -147,7 +145,7 @@ class Case(unittest.TestCase):
                     self.assertEqual(done.returncode, code, done.stderr + done.stdout[:2000])
                     documents = documents_in(done.stdout)
                     self.assertTrue(documents or shape is None, "the output is not JSON")
-                    self.assertEqual(set(differences(shape, documents)) - REMOVED.get(line.split()[0], set()), set())
+                    self.assertEqual(differences(shape, documents), [])
 
 
 def record(folder):

@@ -106,12 +106,13 @@ class ReleasedData : public ReleaseTest {
                     .environment = std::move(clock),
                     .curl = std::move(curl)});
   }
-  Monitor start_on_files(const std::string& more = {}) const {
+  Monitor start_on_files(const std::string& more = {}, const std::string& endpoint = {}) const {
     std::filesystem::create_directory(dir_.file("state"));
     for (const auto* name : {"state.db", "history.db"})
       std::filesystem::copy(path(std::string("state/") + name), dir_.file("state"));
-    return start(watching(unreachable_.address()) + kLoginAndRule + more, time_of("state"),
-                 {"-u", first_line("state/login.txt")});
+    return start(
+        watching(endpoint.empty() ? unreachable_.address() : endpoint) + kLoginAndRule + more,
+        time_of("state"), {"-u", first_line("state/login.txt")});
   }
   // Its requests have the token that was recorded with the fleet.
   Monitor start_in_fleet(const kit::PostgresServer& database) const {
@@ -230,6 +231,43 @@ TEST_P(ReleasedData, PostgresqlKeepsEveryRecord) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Releases, ReleasedData, testing::ValuesIn(versions()), VersionName());
+
+// From release 0.10.0 on: what the channels had received when the monitor was stopped.
+using ReleasedPages = ReleasedData;
+
+TEST_P(ReleasedPages, AreResolvedUnderTheirKeysAndNotRepeated) {
+  std::set<std::string> open;
+  std::istringstream sent(text("state/sent.jsonl"));
+  for (std::string line; std::getline(sent, line);) {
+    const auto event = nlohmann::json::parse(line)["body"];
+    const auto action = event.value("event_action", "");
+    if (action == "trigger") open.insert(event["dedup_key"].get<std::string>());
+    if (action == "resolve") open.erase(event["dedup_key"].get<std::string>());
+  }
+  ASSERT_EQ(open.size(), 2U);
+
+  kit::FakeHttpServer pager;
+  pager.when("/v2/enqueue", kit::FakeHttpServer::Reply{.status = 202});
+  const auto keys_with = [&](const char* action) {
+    std::set<std::string> keys;
+    for (const auto& request : pager.requests("/v2/enqueue")) {
+      const auto event = nlohmann::json::parse(request.body);
+      const auto key = event["dedup_key"].get<std::string>();
+      if (event["event_action"] == action && open.contains(key)) keys.insert(key);
+    }
+    return keys;
+  };
+  const kit::EtcdCluster cluster({.members = 3});
+  const auto monitor = start_on_files(
+      "  pagerduty: {enabled: true, routing_key: key, url: \"" + pager.url() + "/v2/enqueue\"}\n",
+      cluster.endpoint(0));
+  EXPECT_TRUE(kit::eventually([&] { return keys_with("resolve") == open; }, 150s))
+      << monitor.with_output("a page is still open");
+  EXPECT_THAT(keys_with("trigger"), IsEmpty());
+}
+
+INSTANTIATE_TEST_SUITE_P(Releases, ReleasedPages,
+                         testing::ValuesIn(versions_with("state/sent.jsonl")), VersionName());
 
 using ReleasedQueue = ReleasedData;
 

@@ -79,13 +79,6 @@ json by_name(const json& document, const json& operation) {
   return parameters;
 }
 
-// The changelog has the upgrade step of each.
-bool is_removed_on_purpose(const std::string& path, const std::string& name) {
-  static const Names kAlwaysNull{"surprise", "metric", "usual", "value"};
-  return path.find(" /api/v1/explain ") != std::string::npos && path.ends_with("/findings[]") &&
-         kAlwaysNull.contains(name);
-}
-
 }  // namespace
 
 void SchemaComparison::compare(const json& recorded, const json& today, Direction direction,
@@ -106,7 +99,7 @@ void SchemaComparison::compare(const json& recorded, const json& today, Directio
     const auto& properties = member(*now.schema, "properties");
     if (properties.contains(name)) {
       compare(schema, properties[name], direction, fmt::format("{}/{}", path, name));
-    } else if (!is_removed_on_purpose(path, name)) {
+    } else {
       differences_.push_back(fmt::format("{}/{}: missing", path, name));
     }
   }
@@ -147,7 +140,6 @@ void SchemaComparison::compare_required(const json& recorded, const json& today,
   const auto& needed = member(answered ? recorded : today, "required");
   const auto& known = member(answered ? today : recorded, "required");
   for (const auto& name : needed) {
-    if (is_removed_on_purpose(path, name.get<std::string>())) continue;
     if (std::ranges::find(known, name) == known.end())
       differences_.push_back(fmt::format("{}/{}: {}", path, name.get<std::string>(),
                                          answered ? "no longer in every answer" : "now required"));
