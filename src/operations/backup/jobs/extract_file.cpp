@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "backup/archive_reader.hpp"
+#include "backup/new_file.hpp"
 #include "base/file_error.hpp"
 #include "base/time_text.hpp"
 #include "base/units.hpp"
@@ -18,14 +19,6 @@ namespace etcdmon::backup {
 namespace {
 
 namespace fs = std::filesystem;
-
-Result<void> refuse_existing_file(const std::string& path) {
-  std::error_code unknown;
-  if (!fs::exists(fs::symlink_status(path, unknown))) return {};
-  return Error{ErrorCode::kAlreadyExists,
-               fmt::format("{} exists. Delete it, or name a new file with --file", path),
-               Cause::kLocal};
-}
 
 // It has no meta pages and a temporary name until it is complete.
 class UnfinishedSnapshot {
@@ -46,9 +39,7 @@ class UnfinishedSnapshot {
     auto sum = snapshot::seal_snapshot(file_->file(), extracted.extraction.database);
     if (!sum) return file_error("writing", extracted.path, sum.error());
     if (stop_) return Error{ErrorCode::kCancelled, "interrupted"};
-    if (auto is_new = refuse_existing_file(extracted.path); !is_new) return is_new;
-    if (const auto error = file_->commit(extracted.path))
-      return file_error("writing", extracted.path, error);
+    if (auto saved = commit_as_new_file(*file_, extracted.path); !saved) return saved;
     extracted.bytes = bytes_ + sum->size() / 2;
     extracted.sha256 = *std::move(sum);
     return {};

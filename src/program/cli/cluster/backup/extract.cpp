@@ -9,6 +9,7 @@
 #include "backup/changes/capture_directory.hpp"
 #include "backup/jobs/extract_file.hpp"
 #include "backup/jobs/find_source.hpp"
+#include "backup/new_file.hpp"
 #include "base/printable_text.hpp"
 #include "base/time_text.hpp"
 #include "base/units.hpp"
@@ -103,8 +104,7 @@ Result<void> save_snapshot_as(const std::string& path, std::string_view rest,
     error = part->file().write(piece);
     rest.remove_prefix(piece.size());
   }
-  if (!error && !stop) error = part->commit(path);
-  if (!error) return {};
+  if (!error) return stop ? Result<void>() : backup::commit_as_new_file(*part, path);
   return Error{ErrorCode::kUnavailable, fmt::format("cannot write {}: {}", path, error.message())};
 }
 
@@ -150,8 +150,8 @@ Result<Exit> fetch_backup(const BackupRequest& request) {
         "with kubectl or docker; or name a file with --file.");
   }
   if (request.file.empty()) os::make_redirected_output_private();
-  if (!request.file.empty() && os::file_status(request.file))
-    return usage_error("{} already exists: name another file with --file", request.file);
+  if (const auto is_new = backup::refuse_existing_file(request.file); !is_new)
+    return usage_error("{}", is_new.error().message);
   // A path only has to be unpacked, whatever the clusters are.
   const app::ClusterSettings none{.name = "fetch"};
   auto one = request;
