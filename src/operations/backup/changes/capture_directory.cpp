@@ -67,15 +67,16 @@ bool CaptureDirectory::claim() {
   return lock_.has_value();
 }
 
-std::vector<FinishedSegment> CaptureDirectory::read_waiting() const {
+std::vector<FinishedSegment> CaptureDirectory::read_waiting() {
   std::vector<FinishedSegment> segments;
   if (!lock_) return segments;
   for (auto& [name, path] : waiting_in(path_)) {
     const auto file = os::File::open(path);
     if (!file) continue;
-    if (auto bytes = file->read_to_end(kMaxSmallFile))
-      segments.push_back(
-          {.name = name, .bytes = *std::move(bytes), .is_sealed = name.is_encrypted});
+    auto bytes = file->read_to_end(kMaxSmallFile);
+    if (!bytes) continue;
+    segments.push_back({.name = name, .bytes = *std::move(bytes), .is_sealed = name.is_encrypted});
+    waiting_.push_back(path);
   }
   return segments;
 }
@@ -93,14 +94,14 @@ Task<Result<void>> CaptureDirectory::save_waiting(std::deque<FinishedSegment> se
         path_, {.bytes = bytes->size(), .database_bytes = database_bytes, .min_free = min_free_});
     if (written) written = write_atomically(path_ / to_string(segment.name), *bytes, path_);
     if (!written) co_return written;
+    waiting_.push_back(path_ / to_string(segment.name));
   }
   co_return Result<void>{};
 }
 
-void CaptureDirectory::forget_waiting() const {
+void CaptureDirectory::forget_waiting() {
   std::error_code ignored;
-  if (!lock_) return;
-  for (const auto& file : waiting_in(path_)) std::filesystem::remove(file.second, ignored);
+  for (const auto& path : std::exchange(waiting_, {})) std::filesystem::remove(path, ignored);
 }
 
 std::vector<Chain> CaptureDirectory::read_chains() const {

@@ -27,13 +27,13 @@ class CaptureDirectory {
   bool claim();
 
   /// In the order of their names. They are encrypted if their names say so.
-  std::vector<FinishedSegment> read_waiting() const;
+  std::vector<FinishedSegment> read_waiting();
   /// Adds to the waiting segments, and encrypts them like stored ones. Errors: of the first one
   /// that could not be saved.
   Task<Result<void>> save_waiting(std::deque<FinishedSegment> segments,
                                   std::uint64_t database_bytes);
-  /// They are all stored now.
-  void forget_waiting() const;
+  /// Those that it has read or saved are all stored now. A file that could not be read stays.
+  void forget_waiting();
 
   /// For ClusterIdentity::chains, the last one last. Needs no claim.
   std::vector<Chain> read_chains() const;
@@ -59,6 +59,7 @@ class CaptureDirectory {
   std::vector<std::string> recipients_;
   std::uint64_t min_free_ = 0;
   std::optional<WorkDirectory> lock_;
+  std::vector<std::filesystem::path> waiting_;
 };
 
 }  // namespace etcdmon::backup
