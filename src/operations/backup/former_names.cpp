@@ -83,7 +83,7 @@ std::string describe_former_name(const FormerName& former, const Archive& archiv
   return fmt::format(
       "{} has {} earlier backup{} with this cluster's ID ({}), which restores and retention "
       "ignore.{}If the cluster was renamed from {}, take {} over once you no longer need the old "
-      "change log:{}{}",
+      "change log. Retention may then delete the oldest backups:{}{}",
       printable_line(former.location), former.backups, former.backups == 1 ? "" : "s",
       to_hex(former.id), as_one_line ? " " : "\n", printable_line(former.name),
       former.backups == 1 ? "it" : "them", as_one_line ? " " : "\n  ", printable_line(step));
