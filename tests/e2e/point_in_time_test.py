@@ -324,7 +324,9 @@ class OneVerdict(ChangeLogCase):
                     self.assertEqual(done.returncode, code, done.stdout + done.stderr)
                     self.assertIn(text, done.stdout + done.stderr)
             with self.subTest(name, command="list"):
-                self.assertIn({"missing": "GAP", "late": "LATE", "unproven": "PROOF FAILED"}.get(name, "covered"), self.backup("list"))
+                self.assertIn({"missing": "GAP", "unproven": "PROOF FAILED"}.get(name, "covered"), self.backup("list"))
+                if name == "late":
+                    self.assertTrue(json.loads(self.backup("list", "-w=json"))["changes"]["late"])
             path.write_bytes(originals[path])
 
 

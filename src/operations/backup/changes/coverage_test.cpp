@@ -353,6 +353,28 @@ TEST(ChangeLogStatus, DoesNotCallALateTimeCovered) {
   EXPECT_EQ(parse_change_log_status(to_json_text(status)).value(), status);
 }
 
+TEST(ChangeLogStatus, DoesNotListTheSecondsOfARestart) {
+  StoredLog log;
+  log.segments[3].name.mark = "ab123";
+  log.segments[3].name.until = at_hour(2) + 2s;
+  ASSERT_EQ(log.status().late.size(), 1U);
+  EXPECT_EQ(to_text(log.status()), to_text(StoredLog().status()));
+}
+
+TEST(ChangeLogRoom, KeepsTheChangesSinceTheVerifiedBackupWhileANewerOneIsPending) {
+  StoredLog log;
+  log.settings.max_size = {1};
+  log.back_up(120, 2).verification.state = Verification::State::kRestored;
+  log.back_up(140, 4);
+  const auto expired = [&log] {
+    return last_revisions(expired_segments(coverage_of(log.segments, log.backups), log.backups,
+                                           log.settings, log.now, log.uptime));
+  };
+  EXPECT_EQ(expired(), "100 110 120 ");
+  log.backups.back().verification.state = Verification::State::kRestored;
+  EXPECT_EQ(expired(), "100 110 120 130 140 ");
+}
+
 TEST(ChangeLogStatus, NamesTheRoomThatGivesTheWeek) {
   StoredLog log;
   for (auto& segment : log.segments) segment.bytes = 10'000'000;

@@ -72,6 +72,15 @@ bool is_last(const StoredSegment& segment, const Coverage& coverage) {
   return segment.name.chain == last.chain && segment.name.last == last.last;
 }
 
+// A backup that awaits its verification may still turn out to be damaged.
+const BackupRecord& last_reliable_backup(const Stretch& stretch) {
+  const auto& backups = stretch.backups;
+  const auto tested = std::find_if(backups.rbegin(), backups.rend(), [](const auto& backup) {
+    return backup.verification.state != Verification::State::kPending;
+  });
+  return *stretch.base_of((tested == backups.rend() ? backups.back() : *tested).revision);
+}
+
 std::uint64_t bytes_since_backup(const Stretch& stretch) {
   std::uint64_t bytes = 0;
   // Without the segment that spans the backup, or one large segment would ask for backups forever.
@@ -113,7 +122,7 @@ std::vector<StoredSegment> expired_segments(const Coverage& coverage,
   const auto ages = ages_within(coverage, backups, now, uptime);
   auto bytes = coverage.bytes;
   for (const auto& group : groups_of(coverage)) {
-    if (newest != nullptr && group.base == &newest->backups.back()) break;
+    if (newest != nullptr && group.base == &last_reliable_backup(*newest)) break;
     const bool is_old = group.next != nullptr && ages.at(group.next->name) >= settings.keep_for;
     if (bytes <= room && !is_old) continue;
     for (const auto& segment : group.segments) {

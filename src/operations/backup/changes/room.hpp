@@ -23,8 +23,8 @@ std::uint64_t room_for_changes(const ChangeLogSettings& settings,
 std::string describe_room(const BackupSettings& settings, std::span<const BackupRecord> backups);
 
 /// The segments to delete, the oldest first. Those between two backups go together, so that the
-/// remaining ones still continue a backup. Those after the newest backup stay, and so does the last
-/// one, from which the capture resumes.
+/// remaining ones still continue a backup. Those after the newest backup that does not await its
+/// verification stay, and so does the last one, from which the capture resumes.
 ///
 /// The age of segments is that of the next backup, which a jump of the clock does not affect. If
 /// there is none, only the lack of room deletes them.

@@ -4,6 +4,7 @@
 #include <array>
 #include <chrono>
 #include <cmath>
+#include <iterator>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -26,6 +27,8 @@ constexpr std::array<std::string_view, 3> kBackupNeeds{"none", "base", "room"};
 // A report must fit into one line of 64 KiB.
 constexpr std::size_t kMaxListed = 50;
 constexpr std::size_t kMaxProofDetail = 500;
+// Each restart of the monitor leaves a shorter one.
+constexpr std::chrono::seconds kShortestListedLateSpan{10};
 
 // Each backup has the proof of the changes between the previous one and itself.
 void add_proof(CoveredTime& covered, const Stretch& stretch) {
@@ -230,7 +233,16 @@ std::string period_lines(const ChangeLogStatus& status) {
   std::string text;
   auto gap = status.gaps.begin();
   auto late = status.late.begin();
-  for (const auto& covered : status.covered) {
+  for (auto part = status.covered.begin(); part != status.covered.end(); ++part) {
+    auto covered = *part;
+    while (late != status.late.end() && late->from == covered.until &&
+           late->until - late->from < kShortestListedLateSpan &&
+           std::next(part) != status.covered.end()) {
+      ++late;
+      ++part;
+      covered.until = part->until;
+      covered.last_revision = part->last_revision;
+    }
     text += fmt::format("  covered  {} to {}, revisions {} to {}; {}\n", to_rfc3339(covered.from),
                         to_rfc3339(covered.until), covered.first_revision, covered.last_revision,
                         proof_text(covered));
