@@ -311,7 +311,7 @@ class BadDays(BackupCase):
         second = self.backup_json("now")
         self.assertEqual(self.names(), [second["name"]])
         self.assertEqual(sorted(each.name for each in self.backups.iterdir()),
-                         sorted([".unfinished", "copy.db", "mine.db", "notes.json", second["name"], f"{second['name']}.json"]))
+                         sorted([".unfinished", "copy.db", "meta", "mine.db", "notes.json", second["name"], f"{second['name']}.json"]))
 
     def test_another_member_takes_over_from_one_that_dies(self) -> None:
         self.start_cluster(3)

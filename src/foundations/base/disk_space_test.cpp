@@ -1,37 +1,69 @@
 #include "base/disk_space.hpp"
 
+#include <fstream>
+#include <limits>
+
 #include <gtest/gtest.h>
+
+#include "os/testing/folder.hpp"
 
 namespace etcdmon {
 namespace {
 
-TEST(DiskSpace, IsGrantedDownToTheFloorAndForGrowthDownToATenth) {
+TEST(DiskSpace, IsGrantedDownToTheFloorWhateverTheSizeOfTheDisk) {
   constexpr std::uint64_t kMillion = 1'000'000;
   const struct {
     const char* name;
     std::uint64_t capacity, available, database, min_free;
-    bool is_growth;
     std::uint64_t granted;
   } table[] = {
-      {"the database plus 256 MB stay free", 600, 400, 40, 0, false, 104},
-      {"the floor is above a tenth", 600, 400, 40, 0, true, 104},
-      {"a tenth is above the floor", 10'000, 1'500, 40, 0, true, 500},
-      {"growth stops below a tenth", 10'000, 900, 40, 0, true, 0},
-      {"other files continue", 10'000, 900, 40, 0, false, 604},
-      {"below the floor", 600, 200, 40, 0, false, 0},
-      {"the setting lowers the floor", 600, 200, 40, 10, false, 190},
-      {"the setting raises the floor", 10'000, 5'000, 40, 4'000, true, 1'000},
+      {"the database plus 256 MB stay free", 600, 400, 40, 0, 104},
+      {"less than a tenth is free", 10'000, 900, 40, 0, 604},
+      {"below the floor", 600, 200, 40, 0, 0},
+      {"the setting lowers the floor", 600, 200, 40, 10, 190},
+      {"the setting raises the floor", 10'000, 5'000, 40, 4'000, 1'000},
   };
   for (const auto& row : table) {
     const DiskSpace disk{row.capacity * kMillion, row.available * kMillion};
     SpaceRequest request{.bytes = row.granted * kMillion,
                          .database_bytes = row.database * kMillion,
-                         .min_free = row.min_free * kMillion,
-                         .is_growth = row.is_growth};
+                         .min_free = row.min_free * kMillion};
     EXPECT_EQ(grantable_space(disk, request), request.bytes) << row.name;
     EXPECT_EQ(grant_space("/b", disk, request).has_value(), row.granted > 0) << row.name;
     ++request.bytes;
     EXPECT_FALSE(grant_space("/b", disk, request)) << row.name;
+  }
+}
+
+TEST(DiskSpace, SizesCanBeAddedToThatOfAnUnlimitedFileSystem) {
+  constexpr auto kUnlimited = std::numeric_limits<std::uintmax_t>::max();
+  const auto disk = to_disk_space({kUnlimited, kUnlimited, kUnlimited});
+  EXPECT_GT(disk.available + 1'000'000'000'000, disk.available);
+  EXPECT_TRUE(std::in_range<std::int64_t>(disk.capacity));
+}
+
+using KubeletPaths = os::InFolder;
+
+TEST_F(KubeletPaths, AreFoundOnANodeAndInAPod) {
+  const struct {
+    const char* file;
+    const char* content;
+    const char* first_path;
+  } table[] = {
+      {"etc/hosts", "127.0.0.1 localhost\n", nullptr},
+      {"var/lib/docker/engine-id", "", nullptr},
+      {"var/lib/kubelet/config.yaml", "", "var/lib/kubelet"},
+      {"etc/hosts", "# Kubernetes-managed hosts file.\n", "etc/hosts"},
+      {"etc/hosts", "# Kubernetes-managed hosts file (host network).\n", "etc/hosts"},
+  };
+  for (const auto& row : table) {
+    const auto root = folder_ / std::to_string(entries());
+    std::filesystem::create_directories((root / row.file).parent_path());
+    std::ofstream(root / row.file) << row.content;
+    const auto paths = kubelet_paths(root);
+    ASSERT_EQ(paths.empty(), row.first_path == nullptr) << row.file;
+    if (paths.empty()) continue;
+    EXPECT_EQ(paths.front(), root / row.first_path);
   }
 }
 

@@ -343,10 +343,10 @@ Result<void> Archive::update(const BackupRecord& record) {
 Result<void> Archive::remove(const BackupRecord& record) {
   ETCDMON_TRY(const auto file, find(record.file_name()));
   if (file && file->bytes != record.file_bytes()) {
-    return Error{ErrorCode::kFailedPrecondition,
-                 fmt::format("{}/{} was changed by another program; delete it manually", location(),
-                             file->name),
-                 Cause::kLocal};
+    return Error{
+        ErrorCode::kFailedPrecondition,
+        fmt::format("{}/{} was changed by another program, so it is kept", location(), file->name),
+        Cause::kLocal};
   }
   return wait(files_->remove({record.file_name(), record_file_of(record)}));
 }

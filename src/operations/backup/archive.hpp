@@ -41,6 +41,8 @@ class Archive {
   static Result<std::vector<std::string>> list_clusters(Job& job);
 
   Job& job() const { return *job_; }
+  /// For the files that are neither backups nor segments.
+  FileStore& files() { return *files_; }
   std::string location() const { return files_->location(); }
   bool is_local() const { return job_->settings().s3.bucket.empty(); }
   /// A local directory from which add() takes files. It need not exist.

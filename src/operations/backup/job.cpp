@@ -18,7 +18,7 @@ const std::atomic<bool> kNeverStopped{false};
 
 }  // namespace
 
-Job::Job(Options options) : options_(std::move(options)) {
+Job::Job(Options options) : options_(std::move(options)), given_settings_(options_.settings) {
   if (options_.stop == nullptr) options_.stop = &kNeverStopped;
   if (!options_.warn) options_.warn = [](const std::string&) {};
   if (!options_.announce) options_.announce = [](const std::string&) {};

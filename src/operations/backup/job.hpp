@@ -40,6 +40,9 @@ class Job {
 
   const Options& options() const { return options_; }
   const BackupSettings& settings() const { return options_.settings; }
+  /// As they were before use_retention().
+  const BackupSettings& given_settings() const { return given_settings_; }
+  void use_retention(const BackupSettings& other) { options_.settings.take_retention_from(other); }
   const std::string& cluster() const { return options_.cluster; }
   Loop& loop() { return loop_; }
   void warn(const std::string& text) const { options_.warn(text); }
@@ -82,6 +85,7 @@ class Job {
   Error why_ended() const;
 
   Options options_;
+  BackupSettings given_settings_;
   Loop loop_{1};
   Deadline deadline_ = Deadline::max();
   std::optional<std::uint64_t> largest_database_;  ///< read on first use

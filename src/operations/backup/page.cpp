@@ -30,7 +30,9 @@ nlohmann::json volume_or_null(const std::optional<Volume>& volume) {
           {"capacity_bytes", volume->disk.capacity},
           {"free_bytes", volume->disk.available},
           {"largest_database_bytes", volume->largest_database},
-          {"receives_snapshots", volume->receives_snapshots}};
+          {"receives_snapshots", volume->receives_snapshots},
+          {"has_kubelet", volume->disk.has_kubelet},
+          {"keeps_deleted", volume->keeps_deleted}};
 }
 
 nlohmann::json watched_or_null(const std::optional<WatchedBackups>& watched) {
@@ -83,6 +85,7 @@ std::string to_json_text(const BackupsPage& page, WallTime now) {
       {"watched", watched_or_null(page.watched)},
       {"changes", nlohmann::json::parse(to_json_text(page.changes))},
       {"disk", volume_or_null(page.volume)},
+      {"deleted", page.deleted},
       {"backups", backups}};
   return value.dump(2, ' ', false, nlohmann::json::error_handler_t::replace);
 }

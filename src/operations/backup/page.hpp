@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -31,7 +32,8 @@ struct BackupsPage {
   std::string location{};               ///< empty: no place for backups is configured
   std::vector<BackupRecord> backups{};  ///< the newest first
   ChangeLogStatus changes{};
-  std::optional<Volume> volume{};  ///< nullopt: unknown
+  std::optional<Volume> volume{};   ///< nullopt: unknown
+  std::set<std::string> deleted{};  ///< see read_deleted_backups()
 
   // Of a running monitor.
   std::optional<WallTime> next{};  ///< when the next backup is due

@@ -93,6 +93,21 @@ std::set<std::string> exempt_after_losses(const std::vector<BackupRecord>& newes
   return names;
 }
 
+// All extra backups but the newest backup, the newest good one, and those before a loss of data.
+std::vector<BackupRecord> dispensable_backups(std::vector<BackupRecord> backups) {
+  std::ranges::stable_sort(backups, std::greater{}, &BackupRecord::order_time);
+  std::erase_if(backups, std::mem_fn(&BackupRecord::follows_deletion));
+  auto needed = exempt_after_losses(backups);
+  for (const auto newest :
+       {backups.begin(), std::ranges::find(backups, false, &BackupRecord::is_bad),
+        std::ranges::find(backups, true, &BackupRecord::is_good)})
+    if (newest != backups.end()) needed.insert(newest->name);
+  std::erase_if(backups, [&needed](const BackupRecord& backup) {
+    return !backup.is_extra() || needed.contains(backup.name);
+  });
+  return backups;
+}
+
 // If there are too many, those with which the change log begins stay longest.
 std::vector<BackupRecord> expired_extras(const std::vector<BackupRecord>& backups,
                                          const std::vector<Age>& ages, const Retention& retention) {
@@ -124,18 +139,12 @@ std::vector<BackupRecord> expired_extras(const std::vector<BackupRecord>& backup
 
 }  // namespace
 
-std::vector<BackupRecord> dispensable_backups(std::vector<BackupRecord> backups) {
+std::optional<BackupRecord> last_verified_backup(std::vector<BackupRecord> backups) {
   std::ranges::stable_sort(backups, std::greater{}, &BackupRecord::order_time);
-  std::erase_if(backups, std::mem_fn(&BackupRecord::follows_deletion));
-  auto needed = exempt_after_losses(backups);
-  for (const auto newest :
-       {backups.begin(), std::ranges::find(backups, false, &BackupRecord::is_bad),
-        std::ranges::find(backups, true, &BackupRecord::is_good)})
-    if (newest != backups.end()) needed.insert(newest->name);
-  std::erase_if(backups, [&needed](const BackupRecord& backup) {
-    return !backup.is_extra() || needed.contains(backup.name);
-  });
-  return backups;
+  const auto candidates = restore_candidates(std::move(backups));
+  auto best = std::ranges::find(candidates, true, &BackupRecord::is_good);
+  if (best == candidates.end()) best = std::ranges::find(candidates, false, &BackupRecord::is_bad);
+  return best == candidates.end() ? std::nullopt : std::optional(*best);
 }
 
 std::vector<BackupRecord> replaceable_backups(std::vector<BackupRecord> backups) {
@@ -143,10 +152,7 @@ std::vector<BackupRecord> replaceable_backups(std::vector<BackupRecord> backups)
   auto regular = backups;
   std::erase_if(regular, std::mem_fn(&BackupRecord::follows_deletion));
   auto needed = exempt_after_losses(regular);
-  const auto candidates = restore_candidates(backups);
-  auto best = std::ranges::find(candidates, true, &BackupRecord::is_good);
-  if (best == candidates.end()) best = std::ranges::find(candidates, false, &BackupRecord::is_bad);
-  if (best != candidates.end()) needed.insert(best->name);
+  if (const auto verified = last_verified_backup(backups)) needed.insert(verified->name);
   std::set<std::string> extras;
   for (const auto& extra : dispensable_backups(backups)) extras.insert(extra.name);
   std::erase_if(backups, [&needed](const auto& backup) { return needed.contains(backup.name); });

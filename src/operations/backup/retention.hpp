@@ -49,13 +49,13 @@ std::vector<BackupRecord> expired_backups(std::vector<BackupRecord> backups,
                                           const Retention& retention, WallTime now,
                                           const Uptime& uptime);
 
-/// Of the extra backups, those that may be deleted for lack of space: all but the newest backup,
-/// the newest good one, and those before a loss of data.
-std::vector<BackupRecord> dispensable_backups(std::vector<BackupRecord> backups);
+/// The backup that a restore relies on, which nothing deletes: the newest good one, or without one
+/// the newest that is not bad.
+std::optional<BackupRecord> last_verified_backup(std::vector<BackupRecord> backups);
 
-/// The backups that may be deleted to make room for a new one, in that order: bad ones, dispensable
-/// extra ones, and then the others, the oldest first. Keeps the newest good one, or without one the
-/// newest that is not bad, and those before a loss of data.
+/// The backups that may be deleted to make room for a new one, in that order: bad ones, extra ones,
+/// and then the others, the oldest first. Keeps last_verified_backup(), and those before a loss of
+/// data.
 std::vector<BackupRecord> replaceable_backups(std::vector<BackupRecord> backups);
 
 /// Names the newest backup with a time in the future, and what to do; empty: there is none.

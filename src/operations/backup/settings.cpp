@@ -195,7 +195,8 @@ const Schema& BackupSettings::schema() {
            .max(30 * 24h),
        field("keep_count", &T::keep_count,
              "Number of backups to keep per cluster; 0: no limit. The newest good one is never "
-             "deleted.")
+             "deleted. Like the other limits of retention, a value that you set is recorded beside "
+             "the backups, and then replaces the default.")
            .max(100'000),
        field(
            "keep_for", &T::keep_for,
@@ -241,6 +242,16 @@ Retention BackupSettings::retention() const {
           .keep_weekly = keep_weekly.value_or(has_room ? kWeeks : 0),
           .keep_deletions = on_deletion.keep_count,
           .keep_extra = std::min(keep_count, kExtra)};
+}
+
+void BackupSettings::take_retention_from(const BackupSettings& other) {
+  keep_count = other.keep_count;
+  keep_for = other.keep_for;
+  keep_daily = other.keep_daily;
+  keep_weekly = other.keep_weekly;
+  on_deletion.keep_count = other.on_deletion.keep_count;
+  changes.keep_for = other.changes.keep_for;
+  changes.max_size = other.changes.max_size;
 }
 
 std::vector<config::ValidationError> BackupSettings::check() const {

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -73,6 +74,12 @@ struct ChangeLogSettings {
   static const config::Schema& schema();
 };
 
+/// The keys below `backup` that decide what expires. They are recorded beside the backups: see
+/// backup/recorded_retention.hpp.
+inline constexpr std::array<std::string_view, 7> kRetentionKeys{
+    "keep_count",       "keep_for",        "keep_daily", "keep_weekly", "on_deletion.keep_count",
+    "changes.keep_for", "changes.max_size"};
+
 struct BackupSettings {
   std::string directory;
   BucketSettings s3;
@@ -89,6 +96,8 @@ struct BackupSettings {
   EncryptionSettings encryption;
   OnDeletionSettings on_deletion;
   ChangeLogSettings changes;
+  /// Those of kRetentionKeys that the user has set, perhaps to their default value.
+  std::set<std::string_view> stated_keys{};
 
   /// Whether there is a place for backups.
   bool is_configured() const { return !directory.empty() || !s3.bucket.empty(); }
@@ -97,6 +106,8 @@ struct BackupSettings {
     return is_configured() && changes.enabled.value_or(on_deletion.enabled.value_or(true));
   }
   Retention retention() const;
+  /// Copies the values of kRetentionKeys, and touches nothing else.
+  void take_retention_from(const BackupSettings& other);
 
   static const config::Schema& schema();
   std::vector<config::ValidationError> check() const;

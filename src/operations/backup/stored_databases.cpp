@@ -25,7 +25,31 @@ std::uint64_t newest_snapshot_bytes(const std::filesystem::path& folder) {
   return record ? record->bytes : 0;
 }
 
+std::uint64_t bytes_of_files_in(const std::filesystem::path& folder) {
+  std::uint64_t bytes = 0;
+  std::error_code failure;
+  for (std::filesystem::directory_iterator entry(folder, failure), end; !failure && entry != end;
+       entry.increment(failure)) {
+    const auto file = os::file_status(entry->path());
+    if (file && file->is_regular) bytes += file->size;
+  }
+  return bytes;
+}
+
 }  // namespace
+
+std::uint64_t stored_bytes_of_others(const std::string& directory, const std::string& own) {
+  std::uint64_t bytes = 0;
+  std::error_code failure;
+  for (std::filesystem::directory_iterator entry(directory, failure), end; !failure && entry != end;
+       entry.increment(failure)) {
+    const auto& folder = entry->path();
+    if (folder.filename() != std::filesystem::path(own).filename() &&
+        newest_snapshot_bytes(folder) > 0)
+      bytes += bytes_of_files_in(folder) + bytes_of_files_in(folder / kChangesFolder);
+  }
+  return bytes;
+}
 
 std::uint64_t largest_stored_database(const std::string& directory) {
   std::uint64_t largest = 0;

@@ -1,7 +1,8 @@
 #include "backup/volume.hpp"
 
 #include <algorithm>
-#include <deque>
+#include <limits>
+#include <set>
 #include <utility>
 
 #include "backup/changes/coverage.hpp"
@@ -18,43 +19,49 @@ std::uint64_t excess_over(std::uint64_t bytes, std::uint64_t limit) {
   return bytes - std::min(bytes, limit);
 }
 
-// The files that may be deleted, in their order, and the free space after those that were chosen.
-struct Releasable {
-  std::deque<StoredSegment> segments{};
-  std::deque<BackupRecord> backups{};
-  std::uint64_t free_bytes = 0;
-  ReleasedFiles released{};
+std::uint64_t total_bytes(const StoredFiles& files) {
+  std::uint64_t bytes = 0;
+  for (const auto& backup : files.backups) bytes += backup.file_bytes();
+  for (const auto& segment : files.segments) bytes += segment.bytes;
+  return bytes;
+}
 
-  std::uint64_t capacity() const {
-    auto bytes = free_bytes;
-    for (const auto& segment : segments) bytes += segment.bytes;
-    for (const auto& backup : backups) bytes += backup.file_bytes();
-    return bytes;
+// The backups without which some stored changes could not be restored.
+std::set<std::string> bases_of_log(const Coverage& coverage) {
+  std::set<std::string> names;
+  for (const auto& stretch : coverage.stretches) {
+    if (stretch.is_restorable() && stretch.last > stretch.backups.front().revision)
+      names.insert(stretch.base_of(stretch.backups.front().revision)->name);
   }
+  return names;
+}
 
-  // Requires that capacity() is enough.
-  void release_until(std::uint64_t needed) {
-    while (free_bytes < needed) {
-      if (segments.empty() ||
-          (!backups.empty() &&
-           (backups.front().is_bad() || backups.front().taken_at < segments.front().name.until))) {
-        free_bytes += backups.front().file_bytes();
-        released.backups.push_back(std::move(backups.front()));
-        backups.pop_front();
-      } else {
-        free_bytes += segments.front().bytes;
-        released.segments.push_back(std::move(segments.front()));
-        segments.pop_front();
-      }
-    }
-    // A large backup may have made the smaller segments before it unnecessary.
-    auto& taken = released.segments;
-    for (; !taken.empty() && free_bytes - taken.back().bytes >= needed; taken.pop_back()) {
-      free_bytes -= taken.back().bytes;
-      segments.push_front(taken.back());
+// All that may be deleted for a new backup, in that order.
+StoredFiles spare_files(const StoredFiles& files) {
+  const auto coverage = coverage_of(files.segments, files.backups);
+  const auto bases = bases_of_log(coverage);
+  const auto verified = last_verified_backup(files.backups);
+  StoredFiles spare{.backups = replaceable_backups(files.backups)};
+  std::erase_if(spare.backups, [&](const BackupRecord& backup) {
+    return bases.contains(backup.name) && verified && backup.order_time() > verified->order_time();
+  });
+  std::ranges::stable_partition(
+      spare.backups, [&bases](const BackupRecord& backup) { return !bases.contains(backup.name); });
+  const auto last = last_segment(files.segments);
+  for (const auto& stretch : coverage.stretches) {
+    const auto kept = std::ranges::find_if(stretch.backups, [&spare](const BackupRecord& backup) {
+      return std::ranges::count(spare.backups, backup.name, &BackupRecord::name) == 0;
+    });
+    for (const auto& segment : stretch.segments) {
+      const bool is_needed = kept != stretch.backups.end()
+                                 ? segment.name.last > kept->revision
+                                 : verified && segment.name.until >= verified->taken_at;
+      // The capture resumes from the last one.
+      if (!is_needed && segment.name != last) spare.segments.push_back(segment);
     }
   }
-};
+  return spare;
+}
 
 }  // namespace
 
@@ -83,51 +90,73 @@ std::optional<std::uint64_t> space_for_backup(std::uint64_t capacity, const Volu
   return to_take <= capacity ? std::optional(to_take) : std::nullopt;
 }
 
+std::uint64_t allowance_beside_kubelet(const DiskSpace& disk) {
+  return disk.capacity / 100;
+}
+
 SpaceBudget budget_of(const Volume& volume, const std::vector<BackupRecord>& backups,
                       std::uint64_t log_bytes, const BackupSettings& settings) {
-  auto request = volume.request(0, settings);
-  SpaceBudget budget{.floor = reserved_space(volume.disk, request)};
-  auto capacity = volume.disk.available + log_bytes;
-  for (const auto& backup : replaceable_backups(backups)) capacity += backup.file_bytes();
+  const auto& disk = volume.disk;
+  SpaceBudget budget{.floor = reserved_space(volume.request(0, settings))};
+  auto capacity = disk.available;
+  if (!volume.keeps_deleted) capacity += log_bytes + total_bytes({replaceable_backups(backups)});
   const auto needed = space_for_backup(excess_over(capacity, budget.floor), volume, settings);
   budget.fits_backup = needed.has_value();
-  request.is_growth = true;
-  budget.reserve =
-      std::max(reserved_space(volume.disk, request), budget.floor + needed.value_or(0));
-  budget.max_log_bytes = log_bytes + excess_over(volume.disk.available, budget.reserve);
+  budget.reserve = budget.floor + needed.value_or(0);
+
+  const auto for_kubelet = kubelet_reserve(disk, settings.min_free_space.value);
+  const auto taken = volume.bytes_of_others + log_bytes + total_bytes({backups});
+  const auto allowed = excess_over(allowance_beside_kubelet(disk), taken);
+  budget.max_log_bytes =
+      log_bytes + std::min(excess_over(disk.available, budget.reserve),
+                           std::max(excess_over(disk.available, for_kubelet), allowed));
+  if (allowed == 0) budget.reserve = std::max(budget.reserve, for_kubelet);
   return budget;
 }
 
-ReleasedFiles give_way(std::span<const StoredSegment> segments,
-                       const std::vector<BackupRecord>& backups, const Volume& volume,
-                       const BackupSettings& settings) {
-  const auto replaceable = replaceable_backups(backups);
-  Releasable files{.segments = {segments.begin(), segments.end()},
-                   .backups = {replaceable.begin(), replaceable.end()},
-                   .free_bytes = volume.disk.available};
-  std::erase_if(files.segments,
-                [last = last_segment(segments)](const auto& each) { return each.name == last; });
-  std::ranges::sort(files.segments);
-  const auto floor = reserved_space(volume.disk, volume.request(0, settings));
-  const auto to_take = space_to_take(volume, settings);
-  if (excess_over(files.capacity(), floor) < to_take) return {};
-  files.release_until(floor + to_take);
-  const auto extras = dispensable_backups(backups);
-  std::erase_if(files.backups, [&extras](const BackupRecord& backup) {
-    return std::ranges::count(extras, backup.name, &BackupRecord::name) == 0;
-  });
-  files.release_until(floor + space_for_backup(files.capacity() - floor, volume, settings).value());
-  return std::move(files.released);
+StoredFiles give_way(const StoredFiles& files, const Volume& volume,
+                     const BackupSettings& settings) {
+  const auto needed = reserved_space(volume.request(0, settings)) + space_to_take(volume, settings);
+  auto missing = excess_over(needed, volume.disk.available);
+  if (missing == 0 || volume.keeps_deleted) return {};
+  const auto spare = spare_files(files);
+  if (total_bytes(spare) < missing) return {};
+  StoredFiles released;
+  for (const auto& backup : spare.backups) {
+    if (missing > 0) released.backups.push_back(backup);
+    missing = excess_over(missing, backup.file_bytes());
+  }
+  for (const auto& segment : spare.segments) {
+    if (missing > 0) released.segments.push_back(segment);
+    missing = excess_over(missing, segment.bytes);
+  }
+  return released;
 }
 
-std::optional<BackupRecord> replaced_backup(const std::string& added,
-                                            const std::vector<BackupRecord>& backups,
-                                            std::uint64_t log_bytes, const Volume& volume,
-                                            const BackupSettings& settings) {
-  if (backups.size() <= kAlwaysAllowedBackups ||
-      volume.disk.available >= budget_of(volume, backups, log_bytes, settings).reserve)
+std::vector<BackupRecord> surplus_backups(const StoredFiles& files) {
+  const auto bases = bases_of_log(coverage_of(files.segments, files.backups));
+  auto surplus = replaceable_backups(files.backups);
+  std::erase_if(surplus, [&bases](const auto& backup) { return bases.contains(backup.name); });
+  const auto limit = files.backups.size() - std::min(files.backups.size(), kAlwaysAllowedBackups);
+  surplus.resize(std::min(surplus.size(), limit));
+  return surplus;
+}
+
+std::uint64_t room_on_volume(const StoredFiles& files, std::uint64_t log_bytes,
+                             const Volume& volume, const BackupSettings& settings) {
+  // Deleting old changes would not make room for new ones.
+  if (volume.keeps_deleted) return std::numeric_limits<std::uint64_t>::max();
+  return budget_of(volume, files.backups, log_bytes, settings).max_log_bytes +
+         total_bytes({surplus_backups(files)});
+}
+
+std::optional<BackupRecord> replaced_backup(const std::string& added, const StoredFiles& files,
+                                            const Volume& volume, const BackupSettings& settings) {
+  const auto log_bytes = total_bytes({.segments = files.segments});
+  if (volume.keeps_deleted ||
+      volume.disk.available >= budget_of(volume, files.backups, log_bytes, settings).reserve)
     return std::nullopt;
-  for (auto& backup : replaceable_backups(backups))
+  for (auto& backup : surplus_backups(files))
     if (backup.name != added) return std::move(backup);
   return std::nullopt;
 }

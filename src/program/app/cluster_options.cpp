@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "backup/recorded_retention.hpp"
 #include "config/describe.hpp"
 
 namespace etcdmon::app {
@@ -75,7 +76,10 @@ Result<std::string> child_configuration(const Settings& settings, const std::str
   selected.benchmark = settings.benchmark;
   selected.backup = settings.backup;
   selected.storage.directory = settings.storage.directory;
-  return config::to_yaml(config::dump(selected, config::Secrets::kShown));
+  auto dumped = config::dump(selected, config::Secrets::kShown);
+  for (auto& section : dumped.children)
+    if (section.key == "backup") backup::omit_unstated_retention(settings.backup, section);
+  return config::to_yaml(dumped);
 }
 
 }  // namespace etcdmon::app

@@ -287,6 +287,10 @@ Loaded load_from(const LoadRequest& request) {
   loader.apply_flags(flags);
   complete_clusters(request, loaded, loader);
   use_presets(loader, loaded.settings);
+  for (const auto key : backup::kRetentionKeys) {
+    if (is_set_by_user(loader, fmt::format("backup.{}", key)))
+      loaded.settings.backup.stated_keys.insert(key);
+  }
   for (const auto& cluster : loaded.settings.clusters) {
     if (!cluster.labels.empty())
       loaded.settings.alerts.cluster_labels[cluster.name] = cluster.labels;

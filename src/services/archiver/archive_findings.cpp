@@ -23,17 +23,29 @@ std::vector<alert::Finding> find_low_disk(const backup::BackupsPage& page,
                                : budget_of(volume, {}, 0, settings);
   const auto next_bytes = backups.empty() ? volume.database_bytes : backups.front().file_bytes();
   const bool may_grow = !is_local || volume.disk.available >= budget.reserve + next_bytes;
-  if (budget.fits_backup && may_grow) return {};
+  const auto for_kubelet =
+      is_local ? kubelet_reserve(volume.disk, settings.min_free_space.value) : 0;
+  const bool nears_eviction = volume.disk.available < for_kubelet;
+  if (budget.fits_backup && may_grow && !nears_eviction) return {};
   const auto figures =
       fmt::format("{} has only {} of {} free", volume.directory, human_bytes(volume.disk.available),
                   human_bytes(volume.disk.capacity));
   alert::Finding finding;
-  if (budget.fits_backup) {
+  if (budget.fits_backup && nears_eviction && (may_grow || budget.reserve == for_kubelet)) {
+    finding.summary =
+        fmt::format("The backups of {} are on a kubelet's disk that is low on space: {}.",
+                    page.cluster, figures);
+    finding.detail = fmt::format(
+        "By default, the kubelet evicts pods below 15 % free. Below {} free, the backups stop "
+        "growing once they take more than {}. Stored backups: {}.",
+        human_bytes(for_kubelet), human_bytes(backup::allowance_beside_kubelet(volume.disk)),
+        backups.size());
+  } else if (budget.fits_backup) {
     finding.summary =
         fmt::format("The backups of {} are limited by disk space: {}.", page.cluster, figures);
     finding.detail = fmt::format(
-        "Below {} free, the change log stops growing and each new backup replaces an old one, but "
-        "two are always allowed. Stored backups: {}. The monitor never uses the last {}.",
+        "Below {} free, new backups and changes replace old backups. Stored backups: {}. The "
+        "monitor never uses the last {}.",
         human_bytes(budget.reserve), backups.size(), human_bytes(budget.floor));
   } else {
     finding.summary =
@@ -43,6 +55,7 @@ std::vector<alert::Finding> find_low_disk(const backup::BackupsPage& page,
         "Stored backups: {}.",
         human_bytes(space_to_take(volume, settings)), human_bytes(budget.floor), backups.size());
   }
+  if (volume.keeps_deleted) finding.detail += fmt::format(" {}.", backup::kNothingFreed);
   finding.summary = printable_line(finding.summary);
   return {finding};
 }

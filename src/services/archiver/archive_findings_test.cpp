@@ -22,14 +22,22 @@ TEST(ArchiveFindings, ALowDiskIsReportedWithItsFigures) {
     std::uint64_t free_megabytes;
     backup::BackupSettings settings;
     const char* text;
+    bool has_kubelet = false;
   } table[] = {
-      {11'000, {}, ""},
-      {9'000,
+      {9'000, {}, ""},
+      {500,
        {},
-       "The backups of prod are limited by disk space: /b has only 9 GB of 100 GB free. Below 10 "
-       "GB "
-       "free, the change log stops growing and each new backup replaces an old one, but two are "
-       "always allowed. Stored backups: 0. The monitor never uses the last 356 MB."},
+       "The backups of prod are limited by disk space: /b has only 500 MB of 100 GB free. Below "
+       "461 MB free, new backups and changes replace old backups. Stored backups: 0. The monitor "
+       "never uses the last 356 MB."},
+      {18'000, {}, "", true},
+      {16'000,
+       {},
+       "The backups of prod are on a kubelet's disk that is low on space: /b has only 16 GB of 100 "
+       "GB free. By default, the kubelet evicts pods below 15 % free. Below 17 GB free, the "
+       "backups stop growing once they take more than 1 GB. Stored backups: 0.",
+       true},
+      {16'000, {.min_free_space = {1'000'000'000}}, "", true},
       {400,
        {},
        "There is no disk space for another backup of prod: /b has only 400 MB of 100 GB free. A "
@@ -40,8 +48,9 @@ TEST(ArchiveFindings, ALowDiskIsReportedWithItsFigures) {
   for (const auto& row : table) {
     const backup::BackupsPage page{
         .cluster = "prod",
-        .volume = backup::Volume{.directory = "/b",
-                                 .disk = {100'000'000'000, row.free_megabytes * 1'000'000}}};
+        .volume = backup::Volume{
+            .directory = "/b",
+            .disk = {100'000'000'000, row.free_megabytes * 1'000'000, row.has_kubelet}}};
     EXPECT_EQ(text_of_findings(find_low_disk(page, 100'000'000, row.settings)), row.text);
   }
   EXPECT_TRUE(find_low_disk({.cluster = "prod"}, 100'000'000, {}).empty()) << "unknown";

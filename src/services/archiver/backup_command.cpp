@@ -95,11 +95,14 @@ void read_storage_facts(const std::string& text, backup::BackupsPage& page) {
   if (page.location != earlier) page.volume.reset();
   if (const auto disk = json.value("disk", nlohmann::json()); disk.is_object()) {
     const auto bytes = [&disk](const char* key) { return disk.value(key, std::uint64_t{0}); };
-    page.volume = backup::Volume{.directory = disk.value("directory", std::string()),
-                                 .disk = {bytes("capacity_bytes"), bytes("free_bytes")},
-                                 .largest_database = bytes("largest_database_bytes"),
-                                 .receives_snapshots = disk.value("receives_snapshots", true)};
+    page.volume = backup::Volume{
+        .directory = disk.value("directory", std::string()),
+        .disk = {bytes("capacity_bytes"), bytes("free_bytes"), disk.value("has_kubelet", false)},
+        .largest_database = bytes("largest_database_bytes"),
+        .receives_snapshots = disk.value("receives_snapshots", true),
+        .keeps_deleted = disk.value("keeps_deleted", false)};
   }
+  page.deleted = json.value("deleted", std::set<std::string>());
   page.changes = backup::parse_change_log_status(json.value("changes", nlohmann::json()).dump())
                      .value_or(backup::ChangeLogStatus());
 }

@@ -404,7 +404,8 @@ void BackupLoop::take_inventory(const std::string& name, Cluster& cluster) {
   Inventory::Listing listing{.location = cluster.page.location,
                              .host = settings.directory.empty() ? "" : os::host_name(),
                              .follows_backup = std::exchange(cluster.has_tried_backup, false),
-                             .keep_count = settings.keep_count};
+                             .keep_count = settings.keep_count,
+                             .deleted = cluster.page.deleted};
   for (const auto& backup : cluster.page.backups) listing.names.insert(backup.name);
   const auto before = cluster.inventory;
   cluster.inventory.add(std::move(listing), SystemClock{}.now().wall);

@@ -62,6 +62,7 @@ void Inventory::add(Listing listing, WallTime now) {
   const auto is_listed = [&listing](const std::string& name) {
     return listing.names.contains(name);
   };
+  for (const auto& name : listing.deleted) last_.names.erase(name);
   std::set<std::string> gone;
   std::ranges::remove_copy_if(last_.names, std::inserter(gone, gone.end()), is_listed);
   if (std::ranges::any_of(missing_, is_listed)) {

@@ -31,6 +31,7 @@ class Inventory {
     bool follows_backup =
         false;                   ///< one was attempted since the last listing, so retention has run
     std::size_t keep_count = 0;  ///< 0: no limit
+    std::set<std::string> deleted{};  ///< by `backup delete`, or for lack of space
   };
 
   /// Text that to_text() has not written gives an empty inventory.

@@ -58,6 +58,13 @@ TEST(Inventory, ReportsBackupsThatVanishAlsoAcrossRestarts) {
   }
 }
 
+TEST(Inventory, BackupsThatTheProgramHasDeletedAreNotMissing) {
+  Inventory inventory;
+  inventory.add({.location = "/backups", .names = {"a", "b", "c"}}, {});
+  inventory.add({.location = "/backups", .names = {"c"}, .deleted = {"a", "b"}}, {});
+  EXPECT_FALSE(inventory.finding("prod"));
+}
+
 TEST(Inventory, AStandbyMayHaveAnotherDirectoryAtTheSamePath) {
   auto inventory = Inventory::parse("not an inventory");
   inventory.add({.location = "/backups", .host = "one", .names = {"a"}}, {});

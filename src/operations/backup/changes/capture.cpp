@@ -170,10 +170,31 @@ Task<> Capture::probe_storage() {
   stored_.log_bytes = 0;
   for (const auto& segment : stored_.listing.segments) stored_.log_bytes += segment.bytes;
   for (const auto& segment : stored_.expired) stored_.log_bytes += segment.bytes;
-  stored_.largest_log_bytes = std::max(stored_.largest_log_bytes, stored_.log_bytes);
   const auto was_small = stored_.is_volume_small;
   fit_to_volume();
   if (was_small || stored_.is_volume_small) plan(0);
+  if (stored_.log_bytes > stored_.largest_log_bytes) co_await grow_on_volume();
+}
+
+Task<> Capture::grow_on_volume() {
+  const auto replaced =
+      replaced_backup({}, stored_.listing, *stored_.volume, options_.job.settings);
+  auto& share = stored_.largest_log_bytes;
+  if (!replaced || !may_delete()) {
+    share = stored_.log_bytes;
+  } else if (share == 0) {
+    // The last capture may have deleted one just now, and a restart must not cost another.
+    share = stored_.log_bytes + replaced->file_bytes();
+  } else {
+    const auto freed =
+        co_await storage_.release_backup(cluster_id(), stored_.volume->database_bytes);
+    share = freed && *freed > 0 ? share + *freed : stored_.log_bytes;
+    stored_.next_listing = std::min(stored_.next_listing, steady_time());
+  }
+}
+
+bool Capture::may_delete() const {
+  return stored_.listed_for == cluster_id() && !stored_.is_ambiguous && stored_.knows_retention;
 }
 
 Task<Duration> Capture::read_storage() {
@@ -190,11 +211,13 @@ Task<Duration> Capture::read_storage() {
     stored_.trouble = listing.error().message;
     co_return kStoreAgainAfter;
   }
-  stored_.fingerprint = fingerprint_of(listing->backups);
+  stored_.knows_retention = listing->retention.has_value();
+  if (listing->retention) options_.job.settings.changes = *listing->retention;
+  stored_.fingerprint = fingerprint_of(listing->files.backups);
   stored_.listed_for = cluster_id();
   auto& identity = options_.job.identity;
   identity.id = stored_.listed_for;
-  const Catalogue catalogue(*std::move(listing), identity);
+  const Catalogue catalogue(std::move(listing->files), identity);
   if (watch_) notice_other_writer(catalogue.files().segments);
   stored_.is_ambiguous = !catalogue.require_one_cluster();
   stored_.listing = catalogue.files();
@@ -347,8 +370,9 @@ ChangeLogSettings Capture::fit_to_volume() {
   auto left = std::numeric_limits<std::uint64_t>::max();
   if (auto& volume = stored_.volume) {
     volume->database_bytes = database_bytes;
-    const auto budget = budget_of(*volume, backups, stored_.log_bytes, options_.job.settings);
-    left = std::max(budget.max_log_bytes, stored_.largest_log_bytes);
+    left =
+        std::max(room_on_volume(stored_.listing, stored_.log_bytes, *volume, options_.job.settings),
+                 stored_.largest_log_bytes);
   }
   stored_.is_volume_small = left < room_for_changes(settings, backups);
   stored_.fits_extra_backup = left > database_bytes;
@@ -371,8 +395,7 @@ void Capture::plan(std::uint64_t next_bytes) {
         plan_room(segments, backups, unsaved, settings, SystemClock{}.now().wall, read_uptime());
   }
   auto expired = std::exchange(stored_.plan.expired, {});
-  // Some of them may be those of another cluster.
-  if (stored_.listed_for != cluster_id() || stored_.is_ambiguous) expired.clear();
+  if (!may_delete()) expired.clear();
   if (stored_.is_volume_small && !expired.empty()) {
     options_.job.warn(fmt::format(
         "the changes until {} are being deleted: the disk is low on space, and has room for only "

@@ -55,8 +55,9 @@ class Capture {
     ClusterId listed_for{};
     std::string fingerprint{};  ///< of all backups
     std::vector<OtherCluster> others{};
-    bool has_adopted = false;   ///< segments of the CaptureDirectory are still in the spool
-    bool is_ambiguous = false;  ///< `listing` has the files of two clusters
+    bool has_adopted = false;  ///< segments of the CaptureDirectory are still in the spool
+    bool knows_retention = false;
+    bool is_ambiguous = false;            ///< `listing` has the files of two clusters
     std::optional<WallTime> listed_at{};  ///< nullopt: not yet
     SteadyTime next_listing{};
     std::optional<SegmentName> last{};    ///< that has left the spool, or was found at the start
@@ -69,7 +70,8 @@ class Capture {
     RoomPlan plan{};
     std::optional<Volume> volume{};  ///< at the last probe; nullopt: unlimited
     std::uint64_t log_bytes = 0;     ///< at that time
-    /// The log may always regain this size, or a full disk would shrink it with each deletion.
+    /// The log may always regain this size, or a full disk would shrink it with each deletion. It
+    /// includes the space of the backups that were deleted for the log.
     std::uint64_t largest_log_bytes = 0;
     bool is_volume_small = false;  ///< it has less room than the settings allow
     bool fits_extra_backup = true;
@@ -106,6 +108,10 @@ class Capture {
   void remember_chain();
   void notice_rollback();
   Task<> probe_storage();
+  /// On a disk where the files must stop growing, the log grows in place of backups.
+  Task<> grow_on_volume();
+  /// The listing has only files of the watched cluster, and their retention is known.
+  bool may_delete() const;
   Task<Duration> store(FinishedSegment segment);
   Task<> delete_some();
   /// With a `max_size` that the disk has room for: see SpaceBudget.

@@ -9,6 +9,9 @@
 #include "backup/archive.hpp"
 #include "backup/changes/room.hpp"
 #include "backup/encryption.hpp"
+#include "backup/folder_notes.hpp"
+#include "backup/jobs/upkeep.hpp"
+#include "backup/space_release.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::backup {
@@ -59,17 +62,20 @@ struct StorageThread::Stores {
         std::filesystem::path(archive.location()) / kChangesFolder, missing);
   }
 
-  Result<StoredFiles> list() {
+  Result<StorageListing> list() {
     StoredFiles listing;
     known_change = last_change();
     ETCDMON_TRY(listing.segments, archive.list_segments());
     ETCDMON_TRY(listing.backups, archive.list_backups());
+    const auto retention = settle_retention(archive);
+    if (!retention) job.warn("no changes expire: " + retention.error().message);
     listed = fingerprint_of(listing.backups);
     database_bytes = listing.backups.empty() ? 0 : listing.backups.front().bytes;
     volume.reset();
     archive.limit_copies(copies_for_proof(job.settings(), listing.backups));
     next_probe = std::chrono::steady_clock::now() + kBucketProbeInterval;
-    return listing;
+    return StorageListing{std::move(listing),
+                          retention ? std::optional(job.settings().changes) : std::nullopt};
   }
 
   StorageProbe probe_bucket() {
@@ -81,7 +87,7 @@ struct StorageThread::Stores {
   }
 
   std::optional<Volume> measure_volume() {
-    if (!volume) return volume = archive.volume(database_bytes);
+    if (!volume) return volume = inspect_volume(archive, database_bytes);
     const auto disk = archive.disk_space();
     if (!disk) return std::nullopt;
     volume->disk = *disk;
@@ -136,7 +142,7 @@ StorageThread::StorageThread(Job::Options job) {
   stores_ = std::make_shared<Stores>(std::move(job));
 }
 
-Task<Result<StoredFiles>> StorageThread::list() {
+Task<Result<StorageListing>> StorageThread::list() {
   return pool_.run([stores = stores_] { return stores->list(); });
 }
 
@@ -156,7 +162,15 @@ Task<Result<std::uint64_t>> StorageThread::add(FinishedSegment segment) {
   });
 }
 
-// It reads only the options of the job, which never change.
+Task<Result<std::uint64_t>> StorageThread::release_backup(ClusterId cluster,
+                                                          std::uint64_t database_bytes) {
+  return pool_.run([stores = stores_, cluster, database_bytes]() -> Result<std::uint64_t> {
+    stores->job.identify(cluster);
+    return give_way_to_changes(stores->archive, database_bytes);
+  });
+}
+
+// It reads only options of the job that never change.
 void StorageThread::remove_copies() const {
   Archive::remove_copies(stores_->job);
 }

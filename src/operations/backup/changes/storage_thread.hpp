@@ -25,6 +25,12 @@ struct StorageProbe {
   bool has_other_writer = false;   ///< another process has changed the segments in a directory
 };
 
+struct StorageListing {
+  StoredFiles files{};
+  /// With the retention that the folder has recorded; nullopt: that is unknown.
+  std::optional<ChangeLogSettings> retention{};
+};
+
 /// Threads:  the loop only.
 /// Lifetime: as async::BlockingPool.
 /// Errors:   those of Archive.
@@ -33,12 +39,14 @@ class StorageThread {
   /// `job`: with a place for backups.
   explicit StorageThread(Job::Options job);
 
-  Task<Result<StoredFiles>> list();
+  Task<Result<StorageListing>> list();
   /// Looks for the backups and the last segment of `listing`, and for other backups in a bucket.
   Task<Result<StorageProbe>> probe(const StoredFiles& listing);
   /// Encrypts the segment if its name says so. Returns the size of the file.
   /// Errors: also kOutOfRange: it is too large ever to be stored; those of grant_space().
   Task<Result<std::uint64_t>> add(FinishedSegment segment);
+  /// See give_way_to_changes().
+  Task<Result<std::uint64_t>> release_backup(ClusterId cluster, std::uint64_t database_bytes);
   void remove_copies() const;
   Task<Result<void>> remove(std::vector<StoredSegment> segments);
 

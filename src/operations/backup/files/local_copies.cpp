@@ -86,9 +86,8 @@ void LocalCopies::add(const std::string& name, std::string_view bytes) const {
   const auto oldest = fs::file_time_type::clock::now() - limits_.age;
   auto disk = read_disk_space(directory_).value_or(DiskSpace());
   for (const auto& [used, size, path] : copies) disk.available += size;
-  const auto limit =
-      std::min(limits_.bytes,
-               grantable_space(disk, {.min_free = limits_.reserved_bytes, .is_growth = true}));
+  const auto reserved = std::max(limits_.reserved_bytes, kubelet_reserve(disk, 0));
+  const auto limit = std::min(limits_.bytes, grantable_space(disk, {.min_free = reserved}));
   std::uint64_t total = bytes.size();
   for (const auto& [used, size, path] : copies) {
     total += size;

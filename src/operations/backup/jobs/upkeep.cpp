@@ -1,27 +1,21 @@
 #include "backup/jobs/upkeep.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <filesystem>
 #include <optional>
-#include <thread>
 #include <utility>
-
-#include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "backup/changes/capture_directory.hpp"
 #include "backup/data_loss.hpp"
 #include "backup/expiry.hpp"
+#include "backup/folder_notes.hpp"
+#include "backup/space_release.hpp"
 #include "backup/volume.hpp"
 #include "backup/work_directory.hpp"
-#include "base/units.hpp"
 
 namespace etcdmon::backup {
 
 namespace {
-
-constexpr std::chrono::minutes kLongestRelease{1};
 
 void remove_interrupted(const Archive& archive) {
   launcher::ScratchDir::remove_orphans(archive.job().local_scratch_directory());
@@ -65,6 +59,28 @@ Result<Listing> list_own(Archive& archive) {
                  segments ? std::nullopt : std::optional(segments.error())};
 }
 
+// nullopt: it is unknown which files are the cluster's own.
+std::optional<StoredFiles> list_for_release(Archive& archive) {
+  const auto catalogue = archive.read_catalogue();
+  if (!catalogue || !catalogue->require_one_cluster()) return std::nullopt;
+  return catalogue->files();
+}
+
+// Returns the backup if it was deleted.
+std::optional<BackupRecord> replace_backup(Archive& archive, const std::string& added,
+                                           std::uint64_t database_bytes, std::string_view purpose) {
+  const auto volume = archive.is_local() ? inspect_volume(archive, database_bytes) : std::nullopt;
+  const auto files = volume ? list_for_release(archive) : std::nullopt;
+  if (!files) return std::nullopt;
+  auto replaced = replaced_backup(added, *files, *volume, archive.job().settings());
+  if (!replaced) return std::nullopt;
+  SpaceRelease release(archive, *volume, {});
+  release.remove(*replaced);
+  release.warn(purpose);
+  if (release.deleted_backups().empty()) return std::nullopt;
+  return replaced;
+}
+
 }  // namespace
 
 Result<BackupsPage> read_page(Archive& archive) {
@@ -74,12 +90,18 @@ Result<BackupsPage> read_page(Archive& archive) {
   archive.warn_about_unreadable_records();
   const auto& settings = archive.job().settings();
   const auto& backups = listing.catalogue.files().backups;
+  std::set<std::string> deleted;
+  if (!backups.empty()) {
+    deleted = read_deleted_backups(archive);
+    if (const auto known = use_recorded_retention(archive); !known)
+      archive.job().warn(known.error().message);
+  }
   auto log = status_of(listing.catalogue.coverage(), backups, settings.changes);
   log.other_clusters = other_clusters_in(listing.catalogue);
-  auto volume = archive.volume(backups.empty() ? 0 : backups.front().bytes);
+  auto volume = inspect_volume(archive, backups.empty() ? 0 : backups.front().bytes);
   if (volume && archive.is_local()) {
-    log.max_bytes =
-        std::min(log.max_bytes, budget_of(*volume, backups, log.bytes, settings).max_log_bytes);
+    log.max_bytes = std::min(
+        log.max_bytes, room_on_volume(listing.catalogue.files(), log.bytes, *volume, settings));
   }
   if (auto stall = CaptureDirectory(archive.job().options()).read_stall()) {
     log.state = CaptureState::kStalled;
@@ -91,7 +113,8 @@ Result<BackupsPage> read_page(Archive& archive) {
                      .location = archive.location(),
                      .backups = backups,
                      .changes = std::move(log),
-                     .volume = std::move(volume)};
+                     .volume = std::move(volume),
+                     .deleted = std::move(deleted)};
 }
 
 Result<Deletion> delete_expired(Archive& archive, WallTime now, const Uptime& uptime) {
@@ -105,11 +128,14 @@ Result<Deletion> delete_expired(Archive& archive, WallTime now, const Uptime& up
   // First, since the backup that shows a loss may be deleted now.
   if (const auto recorded = record_losses(archive, listing.stored, files.backups); !recorded)
     return recorded.error();
+  const auto inherited = settle_retention(archive);
+  if (!inherited) return Deletion{.warning = "nothing expires: " + inherited.error().message};
   using Segments = Result<std::vector<StoredSegment>>;
   auto expired = backups_to_delete(
       files.backups, listing.segment_error ? Segments(*listing.segment_error) : files.segments,
       settings, now, uptime);
-  Deletion deletion{.warning = std::move(expired.warning)};
+  Deletion deletion{.warning = std::move(expired.warning),
+                    .recorded_retention = describe_retention(*inherited)};
   Result<void> outcome;
   for (const auto& backup : expired.backups) {
     const auto removed = archive.remove(backup);
@@ -122,7 +148,7 @@ Result<Deletion> delete_expired(Archive& archive, WallTime now, const Uptime& up
   if (!unreadable.empty() && deletion.warning.empty()) {
     deletion.warning = unreadable +
                        ". A backup without a readable record is neither listed nor deleted: check "
-                       "the record's owner, or delete both files";
+                       "the record's owner, or move both files elsewhere";
   }
   const auto removed =
       archive.remove(segments_to_delete(files, !unreadable.empty(), settings.changes, now, uptime));
@@ -135,7 +161,7 @@ Result<std::vector<std::string>> make_space(Archive& archive, std::uint64_t data
   auto& job = archive.job();
   const auto& settings = job.settings();
   std::vector<std::string> names;
-  const auto volume = archive.volume(database_bytes);
+  const auto volume = inspect_volume(archive, database_bytes);
   if (!volume) return names;
   // Nothing is deleted for a snapshot that cannot be received.
   if (!volume->receives_snapshots) {
@@ -143,51 +169,27 @@ Result<std::vector<std::string>> make_space(Archive& archive, std::uint64_t data
         job.grant_space(job.local_work_directory(), database_bytes, database_bytes);
     if (!granted) return granted.error();
   }
-  ReleasedFiles released;
-  if (archive.is_local()) {
-    if (const auto catalogue = archive.read_catalogue();
-        catalogue && catalogue->require_one_cluster())
-      released =
-          give_way(catalogue->files().segments, catalogue->files().backups, *volume, settings);
+  if (auto files = archive.is_local() ? list_for_release(archive) : std::nullopt) {
+    SpaceRelease release(archive, *volume, {});
+    release.make_room(*std::move(files));
+    release.warn("this backup");
+    names = release.deleted_backups();
   }
-  std::uint64_t bytes = 0;
-  for (const auto& segment : released.segments)
-    if (archive.remove(std::span(&segment, 1))) bytes += segment.bytes;
-  for (const auto& backup : released.backups)
-    if (archive.remove(backup)) names.push_back(backup.name);
-  auto deleted = names;
-  if (bytes > 0)
-    deleted.push_back(fmt::format("the oldest {} of the change log", human_bytes(bytes)));
-  if (!deleted.empty()) {
-    job.warn(fmt::format("deleted {} to make room for this backup: {} had only {} free",
-                         fmt::join(deleted, ", "), volume->directory,
-                         human_bytes(volume->disk.available)));
-  }
-  // A verification may still have a deleted file open, and some file systems free its space late.
-  const auto deadline = std::chrono::steady_clock::now() + kLongestRelease;
-  while (true) {
-    const auto granted =
-        job.grant_space(volume->directory, space_to_take(*volume, settings), database_bytes);
-    if (granted) return names;
-    if (deleted.empty() || !job.check() || std::chrono::steady_clock::now() > deadline)
-      return granted.error();
-    std::this_thread::sleep_for(std::chrono::milliseconds(100));
-  }
+  auto granted =
+      job.grant_space(volume->directory, space_to_take(*volume, settings), database_bytes);
+  if (granted) return names;
+  if (volume->keeps_deleted) granted.error().message += ". " + std::string(kNothingFreed);
+  return granted.error();
 }
 
 std::optional<std::string> replace_old_backup(Archive& archive, const BackupRecord& added) {
-  const auto volume = archive.is_local() ? archive.volume(added.bytes) : std::nullopt;
-  if (!volume) return std::nullopt;
-  const auto catalogue = archive.read_catalogue();
-  if (!catalogue || !catalogue->require_one_cluster()) return std::nullopt;
-  const auto replaced =
-      replaced_backup(added.name, catalogue->files().backups, catalogue->coverage().bytes, *volume,
-                      archive.job().settings());
-  if (!replaced || !archive.remove(*replaced)) return std::nullopt;
-  archive.job().warn(fmt::format(
-      "this backup replaces {}: {} had only {} of {} free", replaced->name, volume->directory,
-      human_bytes(volume->disk.available), human_bytes(volume->disk.capacity)));
-  return replaced->name;
+  const auto replaced = replace_backup(archive, added.name, added.bytes, "this backup");
+  return replaced ? std::optional(replaced->name) : std::nullopt;
+}
+
+std::uint64_t give_way_to_changes(Archive& archive, std::uint64_t database_bytes) {
+  const auto replaced = replace_backup(archive, {}, database_bytes, "the change log");
+  return replaced ? replaced->file_bytes() : 0;
 }
 
 }  // namespace etcdmon::backup

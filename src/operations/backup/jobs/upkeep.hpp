@@ -19,9 +19,10 @@ struct Deletion {
   std::vector<std::string> names{};  ///< of the deleted backups
   std::string notice{};              ///< see clock_notice()
   std::string warning{};             ///< the change log or a record cannot be read
+  std::string recorded_retention{};  ///< the limits that came from the folder; empty: none
 };
-/// Also deletes expired segments, which no capture may be left to do.
-/// Errors: of the first file that could not be deleted.
+/// Applies the retention of settle_retention(). Also deletes expired segments, which no capture may
+/// be left to do. Errors: of the first file that could not be deleted.
 Result<Deletion> delete_expired(Archive& archive, WallTime now, const Uptime& uptime);
 
 /// Deletes what give_way() chooses, before the backup of a database of that size, and warns.
@@ -30,5 +31,7 @@ Result<std::vector<std::string>> make_space(Archive& archive, std::uint64_t data
 
 /// Deletes what replaced_backup() chooses, after a backup was stored, and warns. Returns its name.
 std::optional<std::string> replace_old_backup(Archive& archive, const BackupRecord& added);
+/// The same for a change log that has outgrown its share of the disk. Returns the backup's size.
+std::uint64_t give_way_to_changes(Archive& archive, std::uint64_t database_bytes);
 
 }  // namespace etcdmon::backup

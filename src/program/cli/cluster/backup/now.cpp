@@ -63,7 +63,10 @@ void print_backup(const backup::MadeBackup& made, const std::string& location) {
   if (const auto proof = to_string(record.verification.changes); !proof.empty())
     fmt::print("  {}\n", proof);
   for (const auto& need : restore_needs(record)) fmt::print("  Not in this backup: {}\n", need);
-  for (const auto& name : made.deletion.names) fmt::print("  deleted expired backup {}\n", name);
+  for (const auto& name : made.deletion.names) fmt::print("  deleted {}\n", name);
+  if (!made.deletion.recorded_retention.empty())
+    fmt::print("  used the retention recorded in this folder: {}\n",
+               made.deletion.recorded_retention);
   if (!made.deletion.notice.empty()) fmt::print("  {}\n", made.deletion.notice);
 }
 
