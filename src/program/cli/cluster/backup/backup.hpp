@@ -50,8 +50,9 @@ struct BackupRequest {
   std::optional<backup::PointInTime> point{};     ///< `extract` and `restore-plan`
   std::string file{};                             ///< `extract` and `fetch`
   CaptureRequest capture{};
-  std::string command{};  ///< "extract"
-  Duration max_age{0};    ///< `check`
+  std::string command{};      ///< "extract"
+  Duration max_age{0};        ///< `check`
+  bool is_confirmed = false;  ///< `delete`
 };
 
 /// Prints warnings with the name of the cluster, and progress on a terminal.
@@ -80,6 +81,7 @@ Result<Exit> make_backups(const BackupRequest& request);
 /// Returns only if it cannot start; a signal ends the process.
 Result<Exit> capture_changes(const BackupRequest& request);
 Result<Exit> verify_backups(const BackupRequest& request);
+Result<Exit> delete_backup(const BackupRequest& request);
 Result<Exit> fetch_backup(const BackupRequest& request);
 Result<Exit> extract_backup(const BackupRequest& request);
 Result<Exit> print_restore_plan(const BackupRequest& request);

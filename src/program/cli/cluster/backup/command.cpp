@@ -150,6 +150,14 @@ struct BackupNowOptions : BackupOptions {
   }
 };
 
+struct BackupDeleteOptions : BackupOptions {
+  Switch yes{*this, "yes", "Do not ask for confirmation."};
+
+  void add_to(BackupRequest& request) const override {
+    request.is_confirmed = static_cast<bool>(yes);
+  }
+};
+
 Result<backup::PointInTime> time_or_latest(const std::string& text) {
   if (text == "latest") return backup::PointInTime{.is_latest = true};
   const auto now = std::chrono::floor<std::chrono::milliseconds>(SystemClock{}.now().wall);
@@ -300,6 +308,8 @@ Result<Exit> on_backups(const Own& options) {
     return usage_error("{} is a path, but --at and --rev need the name of a stored backup",
                        request.backup);
   }
+  if (options.command == "delete" && os::has_directory(request.backup))
+    return usage_error("`delete` needs the name of a stored backup, as `list` prints it");
   // With a path, `fetch` only unpacks that file.
   const bool needs_one = options.command == "fetch"
                              ? !os::has_directory(request.backup)
@@ -343,6 +353,18 @@ Command backup_check_command() {
             return command;
           },
           .on_error = Exit::kUnknown};
+}
+
+Command backup_delete_command() {
+  return {.name = "delete",
+          .arguments = "NAME",
+          .summary = "delete one backup, after showing what can no longer be restored",
+          .action = on_backups<delete_backup, BackupDeleteOptions>,
+          .notes =
+              "NAME is a name from `list`. The last verified backup cannot be deleted, nor can "
+              "one that the change log since then needs.\n\n"
+              "Exit code 0: deleted; 1: refused or failed; 2: invalid flags or not confirmed; "
+              "130: interrupted."};
 }
 
 }  // namespace
@@ -393,6 +415,7 @@ Command backup_command() {
           {"verify", "[BACKUP]",
            "start a temporary etcd from a backup, and compare the revision, keys and hash",
            on_backups<verify_backups>},
+          backup_delete_command(),
           {"fetch", "[BACKUP]",
            "write an unpacked backup to a file or to standard output, for example to get it out of "
            "a pod",
