@@ -47,10 +47,12 @@ class CaptureCase(MonitorCase):
     def put(self, key: str, value: bytes = b"v") -> int:
         return json.loads(self.ctl("put", key, "-w=json", stdin=value))["header"]["revision"]
 
-    def backup(self, *words: str, **environment: str) -> str:
-        done = subprocess.run([MONITOR, "backup", *words, f"--config={self.config}"], capture_output=True, text=True, env=os.environ | environment)
-        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-        return done.stdout
+    def backup(self, *words: str, code: int = 0, **environment: str) -> str:
+        """The standard output, and for a failure also the standard error."""
+        done = subprocess.run([MONITOR, "backup", *words, f"--config={self.config}"], stdin=subprocess.DEVNULL, capture_output=True, text=True,
+                              env=os.environ | environment)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stdout + (done.stderr if code else "")
 
     def log(self) -> Dict[str, Any]:
         return self.api("backups")["changes"]
@@ -398,10 +400,17 @@ class SmallVolume(CaptureCase):
         self.ctl("compaction", "--physical", str(last))
         self.ctl("defrag")
         self.monitor.stop()
-        (volume / "another program").write_bytes(bytes(shutil.disk_usage(volume).free - 100_000))
+        filler = volume / "another program"
+        filler.write_bytes(bytes(shutil.disk_usage(volume).free - 100_000))
+        self.assertIn("not enough disk space", self.backup("now", code=1))
+        self.assertEqual(len(self.segments()), 3, "the log since the last backup stays")
+        filler.unlink()
         self.backup("now")
-        self.assertEqual(len(self.segments()), 2, "only as many as the backup needed")
-        (volume / "another program").unlink()
+        filler.write_bytes(bytes(shutil.disk_usage(volume).free - 100_000))
+        self.put("small")
+        self.backup("now")
+        self.assertEqual(len(self.segments()), 1, "the log before the last backup gives way")
+        filler.unlink()
 
         self.start_monitor()
         self.wait("both backups", lambda: len(self.api("backups")["backups"]) == 2 and self.log()["state"] == "capturing")
@@ -417,6 +426,46 @@ class SmallVolume(CaptureCase):
         subprocess.run(["mount", "--bind", volume, mounted], check=True)
         self.monitor.signal(signal.SIGHUP)
         self.wait("the end of the alert", lambda: "BackupsMissing" not in dict(self.alerts()))
+
+    def test_backups_give_way_to_the_log_and_keep_their_retention(self) -> None:
+        subprocess.run(["mount", "-t", "tmpfs", "-o", "size=32m", "tmpfs", "/var/lib"], check=True)
+        self.addCleanup(subprocess.run, ["umount", "--lazy", "/var/lib"])
+        settings = {"directory": "/var/lib/backups", "interval": 0, "min_free_space": "1B"}
+
+        def page() -> Dict[str, Any]:
+            return json.loads(self.backup("list", "-w=json"))
+        self.start_cluster()
+        self.configure(**settings, keep_count=2)
+        self.put("large", os.urandom(300_000))
+        self.backup("now")
+        self.assertFalse(page()["disk"]["has_kubelet"])
+        os.mkdir("/var/lib/kubelet")
+        self.assertTrue(page()["disk"]["has_kubelet"])
+
+        # The monitor states the default, which replaces the recorded limit.
+        self.configure(**settings, keep_count=28)
+        self.start_monitor()
+        self.wait("the watch", lambda: self.log()["member"])
+        self.configure(**settings)
+        for _ in range(5):
+            self.put("small")
+            self.assertIn("used the retention recorded in this folder: keep_count: 28", self.backup("now"))
+        names = [each["name"] for each in page()["backups"]]
+        self.assertEqual(len(names), 6, page()["backups"][0]["bytes"])
+        self.assertIn("is not deleted", self.backup("delete", names[0], "--yes", code=1))
+        self.assertIn("pass --yes", self.backup("delete", names[1], code=2))
+        self.assertEqual(len(page()["backups"]), 6)
+        self.backup("delete", names[1], "--yes")
+        self.assertEqual(page()["deleted"], [names[1]])
+
+        os.kill(self.capture_pid(), signal.SIGHUP)
+        self.await_covered(self.put("small"))
+        first = self.log()["covered"][0]["first_revision"]
+        Path("/var/lib/another program").write_bytes(bytes(shutil.disk_usage("/var/lib").free - 900_000))
+        for _ in range(6):
+            self.await_covered(self.put("large", os.urandom(120_000)))
+        self.assertLess(len(page()["backups"]), 5)
+        self.assertEqual(page()["changes"]["covered"][0]["first_revision"], first)
 
 
 class SharedDisk(CaptureCase):
