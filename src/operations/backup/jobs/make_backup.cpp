@@ -138,7 +138,9 @@ Result<std::string> pack_backup(Archive& archive, const BackupOrder& order,
   return file;
 }
 
-Result<MadeBackup> make_and_store(Archive& archive, const BackupOrder& order) {
+// `expired`: the backups that retention has deleted beforehand, also after an error.
+Result<MadeBackup> make_and_store(Archive& archive, const BackupOrder& order,
+                                  std::vector<std::string>& expired) {
   auto& job = archive.job();
   const auto& encryption = job.settings().encryption;
   // That of the archive may be on another machine.
@@ -163,6 +165,7 @@ Result<MadeBackup> make_and_store(Archive& archive, const BackupOrder& order) {
   // Also before the backup, so that a full disk does not keep expired ones.
   auto names =
       delete_expired(archive, SystemClock{}.now().wall, read_uptime()).value_or(Deletion()).names;
+  expired = names;
   ETCDMON_TRY(const auto released, make_space(archive, sources.front().db_size));
   names.insert(names.end(), released.begin(), released.end());
   ETCDMON_TRY(auto record, take_from_any(job, order, sources, work.snapshot()));
@@ -188,7 +191,11 @@ Result<MadeBackup> make_and_store(Archive& archive, const BackupOrder& order) {
 }  // namespace
 
 Result<MadeBackup> make_backup(Archive& archive, const BackupOrder& order) {
-  auto made = make_and_store(archive, order);
+  std::vector<std::string> expired;
+  auto made = make_and_store(archive, order, expired);
+  if (!made) {
+    for (const auto& name : expired) archive.job().warn("deleted expired backup " + name);
+  }
   if (made || archive.job().check()) return made;
   if (archive.job().stop()) return Error{ErrorCode::kCancelled, "interrupted; nothing was stored"};
   made.error().message += "; nothing was stored";
