@@ -204,6 +204,39 @@ class Failures(BackupCase):
 
 
 class Renamed(BackupCase):
+    def test_a_cluster_that_answered_for_a_while_is_not_the_newer_state(self) -> None:
+        def monitor_until(what: str, condition: Any) -> None:
+            self.start_monitor()
+            self.wait(what, lambda: condition([each["verification"]["state"] for each in self.page("/api/v1/backups").get("backups", [])]))
+            self.wait("the member", lambda: self.api("cluster/status")["healthy"] is not None)
+
+        def replace_data(old: str, new: str) -> None:
+            self.monitor.stop()
+            self.cluster.kill("m1")
+            (self.folder / "m1").rename(self.folder / old)
+            (self.folder / new).mkdir(exist_ok=True)
+            (self.folder / new).rename(self.folder / "m1")
+            self.cluster.flags = [f"--initial-cluster-token={new}"]
+            self.cluster.start("m1")
+            self.cluster.await_healthy("m1")
+
+        self.start_cluster(1)
+        self.cluster.ctl("put", "prod", "1")
+        monitor_until("the backup of prod", lambda states: states == ["restored"])
+        replace_data("prod", "staging")
+        for number in range(5):
+            self.cluster.ctl("put", "staging", str(number))
+        monitor_until("the backup of staging", lambda states: states == 2 * ["restored"])
+        foreign = self.names()[0]
+        replace_data("staging", "prod")
+        self.start_monitor()
+        self.wait("the return", lambda: "has its earlier data again" in json.dumps(self.page("/api/v1/events")))
+        self.wait("the next backup", lambda: len(self.names()) == 2 and foreign not in self.names())
+        self.assertEqual({each["rule"] for each in self.api("alerts")["alerts"]} & {"DataRolledBack", "DataLost", "BackupsMissing"}, set())
+        plan = self.backup("restore-plan", "--at=latest", "--distribution=systemd")
+        self.assertEqual(plan.returncode, 0, plan.stderr)
+        self.assertNotRegex(plan.stdout + plan.stderr, f"{foreign}|earlier restore")
+
     def test_old_backups_are_recognised_and_taken_over(self) -> None:
         self.start_cluster(1)
         self.ctl("put", "order", "paid")

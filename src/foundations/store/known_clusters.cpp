@@ -27,6 +27,14 @@ struct KnownClusterFormat {
     field("answered", endpoint.answered, stored::kHexOrNone<MemberId>);
   }
 
+  static void fields(model::KnownCluster::Displaced& cluster, auto& field) {
+    field("id", cluster.id, stored::kHexOrNone<ClusterId>);
+    field("revision", cluster.revision);
+    field("applied", cluster.applied);
+    field("at", cluster.at, stored::kUnixMillis);
+    field("lacked_data", cluster.lacked_data);
+  }
+
   static void fields(model::KnownCluster& cluster, auto& field) {
     field("id", cluster.id, stored::kHexOrNone<ClusterId>);
     field("members", cluster.members);
@@ -34,6 +42,7 @@ struct KnownClusterFormat {
     field("distribution", cluster.distribution);
     field("revision", cluster.revision);
     field.optional("applied", cluster.applied);
+    field.sparse("displaced", cluster.displaced);
   }
 };
 

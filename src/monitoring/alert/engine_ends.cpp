@@ -36,6 +36,9 @@ bool can_judge_at_once(const Rule& rule, const RuleInput& input) {
   const auto& assessment = input.assessment;
   if (rule.problem == ProblemKind::kNoQuorum)
     return assessment.quorum.has_quorum == true && assessment.leader.leader;
+  // The judgement continues these after a restart, so they are missing only if they have ended.
+  if (rule.name == "DataLost" || rule.name == "DataRolledBack")
+    return assessment.quorum.has_quorum == true;
   return rule.absence || (rule.check == model::Check::kAlarmNospace && input.seen.alarms);
 }
 

@@ -52,15 +52,36 @@ std::string doubt_about_last_writer(const Coverage& coverage, const ClusterIdent
       to_rfc3339(other->chain.began));
 }
 
-// Only the revision shows a restore if the capture has blamed a compaction.
-bool is_restored_between(const Stretch& before, const Stretch& after) {
-  return after.chain != before.chain &&
-         (after.chain.cause == ChainCause::kRestored ||
-          after.chain.cluster != before.chain.cluster ||
-          (after.first < before.last && after.chain.began > before.until));
+// A capture takes each new ID for a restore. These chains only follow one of a foreign cluster, and
+// their own cluster has not gone back since its previous chain.
+std::vector<Chain> find_returns(const Coverage& own, const std::vector<StoredSegment>& foreign) {
+  std::vector<Chain> returns;
+  for (std::size_t i = 1; i < own.stretches.size(); ++i) {
+    const auto& before = own.stretches[i - 1];
+    const auto& after = own.stretches[i];
+    const auto is_between = [&](const StoredSegment& each) {
+      const auto& chain = each.name.chain;
+      return chain.cluster != after.chain.cluster && before.chain < chain && chain < after.chain;
+    };
+    if (after.chain.cluster == before.chain.cluster && after.first >= before.last &&
+        std::ranges::any_of(foreign, is_between))
+      returns.push_back(after.chain);
+  }
+  return returns;
 }
 
 }  // namespace
+
+bool Catalogue::begins_with_restore(const Chain& chain) const {
+  return chain.cause == ChainCause::kRestored && std::ranges::count(returns_, chain) == 0;
+}
+
+// Only the revision shows a restore if the capture has blamed a compaction.
+bool Catalogue::is_restored_between(const Stretch& before, const Stretch& after) const {
+  return after.chain != before.chain &&
+         (begins_with_restore(after.chain) || after.chain.cluster != before.chain.cluster ||
+          (after.first < before.last && after.chain.began > before.until));
+}
 
 bool Timeline::has(const Stretch& stretch) const {
   return std::ranges::count(chains, stretch.chain) > 0;
@@ -108,6 +129,7 @@ Catalogue::Catalogue(StoredFiles files, const ClusterIdentity& cluster) : files_
   separate_same_id(cluster);
   forget_losses_to(foreign_.backups, files_.backups);
   update_coverage();
+  returns_ = find_returns(coverage_, foreign_.segments);
   doubt_about_writer_ = doubt_about_last_writer(coverage_, cluster);
 }
 
@@ -150,9 +172,9 @@ Result<void> Catalogue::require_one_cluster() const {
 
 bool Catalogue::precedes_restore(const Stretch& stretch) const {
   return std::ranges::any_of(coverage_.stretches,
-                             [&stretch](const Stretch& each) {
+                             [&](const Stretch& each) {
                                return each.chain.number > stretch.chain.number &&
-                                      each.chain.cause == ChainCause::kRestored;
+                                      begins_with_restore(each.chain);
                              }) ||
          std::ranges::any_of(files_.backups, [&stretch](const BackupRecord& each) {
            // Its member may have lagged behind the one that was watched.

@@ -130,6 +130,8 @@ class Catalogue {
  private:
   void separate_same_id(const ClusterIdentity& cluster);
   void update_coverage();
+  bool begins_with_restore(const Chain& chain) const;
+  bool is_restored_between(const Stretch& before, const Stretch& after) const;
   Recoverability judge_uncovered(const PointInTime& point, const Error& error) const;
   /// `base`: the revision of the backup from which the state is made.
   void add_doubts(Recoverability& verdict, std::int64_t base, std::int64_t revision) const;
@@ -140,6 +142,7 @@ class Catalogue {
   std::string doubt_about_writer_;
   StoredFiles files_;
   StoredFiles foreign_;
+  std::vector<Chain> returns_;  ///< they began when the endpoints led back from a foreign cluster
   std::string start_;
   Coverage coverage_;
   std::vector<std::string> faults_;

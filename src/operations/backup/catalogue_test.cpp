@@ -18,6 +18,7 @@ struct ClusterRun {
   int until;
   std::int64_t revision = 100;
   std::int64_t keys = 50;
+  bool began_empty = false;
 };
 
 WallTime hour_of_run(int hour) {
@@ -37,7 +38,8 @@ StoredFiles files_of(const std::vector<ClusterRun>& runs) {
                              .cluster_id = chain.cluster,
                              .members = {{.name = "m1",
                                           .peer_urls = {fmt::format("http://{}:2380", run.host)},
-                                          .client_urls = {fmt::format("http://{}:1", run.host)}}}});
+                                          .client_urls = {fmt::format("http://{}:1", run.host)}}},
+                             .began_empty = run.began_empty});
   }
   return files;
 }
@@ -139,6 +141,51 @@ TEST(Catalogue, TellsARestoreFromAnotherCluster) {
     text += name_of(verdict.kind);
     if (verdict.is_readable()) text += " by " + to_hex(verdict.stretch->chain.cluster);
     if (verdict.is_before_restore) text += ", before a restore";
+    EXPECT_EQ(text, row.text) << row.name;
+  }
+}
+
+TEST(Catalogue, LeavesOutAClusterThatTheEndpointsLedToForAWhile) {
+  const ClusterRun prod{1, "a", 0, 5, 100, 50, true};
+  const ClusterRun staging{2, "a", 6, 7, 800, 90, true};
+  const ClusterRun back{1, "a", 8, 9, 109, 50, true};
+  const ClusterIdentity first{ClusterId{1}};
+  const struct {
+    const char* name;
+    std::vector<ClusterRun> runs;
+    ClusterIdentity cluster;
+    const char* text;  // the cluster's backups; then those that are offered as earlier states
+  } table[] = {
+      {"at the same addresses", {prod, staging, back}, first, "1.db 3.db |"},
+      {"on other hosts", {prod, {2, "b", 6, 7, 800}, back}, first, "1.db 3.db |"},
+      {"before its next backup", {prod, staging}, first, "1.db |"},
+      {"without state.db", {prod, staging, back}, {}, "1.db 3.db |"},
+      {"prod was rolled back meanwhile",
+       {prod, staging, {1, "a", 8, 9, 104}},
+       first,
+       "1.db 3.db |1.db "},
+      {"prod is restored later",
+       {prod, staging, back, {3, "a", 10, 11, 900, 90}},
+       {ClusterId{3}},
+       "1.db 3.db 4.db |3.db "},
+      {"prod is lost later",
+       {prod, staging, back, {3, "a", 10, 11, 1, 0, true}},
+       {ClusterId{3}},
+       "1.db 3.db 4.db |3.db "},
+      {"a restore that was rolled back",
+       {prod, {2, "a", 6, 7, 800, 90}, back},
+       first,
+       "1.db 2.db 3.db |2.db "},
+  };
+  const Wording wording{.format_time = [](WallTime) { return "TIME"; }};
+  for (const auto& row : table) {
+    const Catalogue catalogue(files_of(row.runs), row.cluster);
+    EXPECT_TRUE(catalogue.require_one_cluster()) << row.name;
+    std::string text;
+    for (const auto& backup : catalogue.files().backups) text += backup.name + " ";
+    text += '|';
+    for (const auto& line : find_rolled_back_changes(catalogue, hour_of_run(12), wording).offer)
+      if (line.starts_with(' ')) text += line.substr(3, 5);
     EXPECT_EQ(text, row.text) << row.name;
   }
 }

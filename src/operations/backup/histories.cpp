@@ -20,7 +20,8 @@ constexpr std::chrono::seconds kClockSkew{2};
 struct Activity {
   WallTime from{};
   WallTime until{};
-  std::int64_t revision = 0;  // at `from`, or the first one that is still stored
+  std::int64_t revision = 0;   // at `from`, or the first one that is still stored
+  bool follows_other = false;  // its monitor had been capturing another history until then
 };
 
 // What the files show about one cluster ID.
@@ -35,6 +36,9 @@ struct Incarnation {
 
   WallTime from() const { return activities.front().from; }
   WallTime until() const { return std::ranges::max(activities, {}, &Activity::until).until; }
+  bool began_empty() const {
+    return !backups.empty() && std::ranges::all_of(backups, &BackupRecord::began_empty);
+  }
 };
 using Lineage = std::vector<const Incarnation*>;
 
@@ -47,6 +51,7 @@ void add_chains(const std::vector<StoredSegment>& segments, std::map<ClusterId, 
   for (const auto& [name, bytes] : segments) {
     auto& chain = chains.try_emplace(name.chain, Activity{name.chain.began, name.until, name.first})
                       .first->second;
+    chain.follows_other = name.chain.cause == ChainCause::kRestored;
     chain.until = std::max(chain.until, name.until);
     chain.revision = std::min(chain.revision, name.first);
   }
@@ -85,18 +90,39 @@ std::vector<Incarnation> incarnations_in(const StoredFiles& files, ClusterId run
   return all;
 }
 
-bool ran_together(const Incarnation& one, const Incarnation& other) {
+bool overlap(const Incarnation& one, const Incarnation& other) {
   for (const auto& own : one.activities) {
     for (const auto& theirs : other.activities)
       if (own.from + kClockSkew < theirs.until && theirs.from + kClockSkew < own.until) return true;
   }
+  return false;
+}
+
+bool ran_together(const Incarnation& one, const Incarnation& other) {
+  if (overlap(one, other)) return true;
   // Backups and idle clusters only alternate. So does a restore that was rolled back, but that has
-  // kept the addresses.
+  // kept the addresses, and began with a snapshot.
   const auto outlasts = [](const Incarnation& first, const Incarnation& second) {
     return first.is_running || first.until() > second.from();
   };
-  return outlasts(one, other) && outlasts(other, one) && !one.peer_urls.empty() &&
-         !other.peer_urls.empty() && !intersect(one.peer_urls, other.peer_urls);
+  if (!outlasts(one, other) || !outlasts(other, one)) return false;
+  return (one.from() < other.from() ? other : one).began_empty() ||
+         (!one.peer_urls.empty() && !other.peer_urls.empty() &&
+          !intersect(one.peer_urls, other.peer_urls));
+}
+
+// Whether the endpoints led to `other` for a while, and then to `lineage` again.
+bool has_returned(const Lineage& lineage, const Lineage& other) {
+  const auto& first = *other.front();
+  const auto& last = *other.back();
+  return std::ranges::any_of(lineage, [&](const Incarnation* own) {
+    const auto continues = [&](const Activity& each) {
+      return each.from >= last.until() &&
+             (each.follows_other || intersect(own->addresses, last.addresses));
+    };
+    return own->from() < first.from() && !overlap(*own, first) && !overlap(*own, last) &&
+           std::ranges::any_of(own->activities, continues);
+  });
 }
 
 bool ran_together(const Lineage& one, const Lineage& other) {
@@ -122,11 +148,13 @@ std::vector<Lineage> lineages_of(const std::vector<Incarnation>& incarnations) {
   std::vector<Lineage> lineages;
   for (const auto& later : incarnations) {
     Lineage* best = nullptr;
-    int strongest = 1;
+    // With equal evidence, it continues the cluster that ran last.
+    std::pair strongest(1, WallTime::min());
     for (auto& lineage : lineages) {
       if (ran_together(lineage, Lineage{&later})) continue;
       for (const auto* const earlier : lineage) {
-        if (const auto evidence = evidence_of_restore(*earlier, later); evidence >= strongest) {
+        const std::pair evidence(evidence_of_restore(*earlier, later), earlier->until());
+        if (evidence >= strongest) {
           strongest = evidence;
           best = &lineage;
         }
@@ -174,8 +202,10 @@ Histories find_histories(const StoredFiles& files, const ClusterIdentity& cluste
     for (std::size_t j = 0; j < lineages.size(); ++j) {
       if (i == j || likenesses[i] > likenesses[j] || !ran_together(lineages[i], lineages[j]))
         continue;
+      const bool is_tie = likenesses[i] == likenesses[j];
+      if (is_tie && has_returned(lineages[i], lineages[j])) continue;
       // Of two that are equally unlike a third one, neither is of interest.
-      if (likenesses[i] < std::ranges::max(likenesses)) {
+      if (likenesses[i] < std::ranges::max(likenesses) || has_returned(lineages[j], lineages[i])) {
         found.all[i].is_foreign = true;
       } else {
         found.is_ambiguous = true;

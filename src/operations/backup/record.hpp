@@ -143,6 +143,8 @@ struct BackupRecord {
   std::optional<Chain> chain{};
   /// It was taken under a CORRUPT alarm, from a member that had the hash of a majority.
   bool has_majority = false;
+  /// Nothing showed that its cluster had been restored from a snapshot. False also if unknown.
+  bool began_empty = false;
 
   /// What the name of the stored file has after `name`: "", ".gz", ".zst", ".age", ".gz.age", ….
   std::string file_suffix() const;

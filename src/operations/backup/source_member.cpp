@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "etcd/errors.hpp"
+#include "model/cluster_origin.hpp"
 
 namespace etcdmon::backup {
 
@@ -79,6 +80,8 @@ SourceMember source_of(const Candidate& candidate, const model::Observation& see
   auto members = seen.membership.members;
   if (std::ranges::all_of(members, [](const auto& each) { return each.peer_urls.empty(); }))
     members.clear();
+  const auto voters = static_cast<int>(
+      std::ranges::count(seen.membership.members, false, &model::MemberEntry::learner));
   return {.name = candidate.assessment->name,
           .endpoint = candidate.facts->endpoint,
           .version = status.version,
@@ -86,7 +89,9 @@ SourceMember source_of(const Candidate& candidate, const model::Observation& see
           .revision = status.revision,
           .cluster_id = status.cluster_id,
           .is_leader = candidate.is_leader(),
-          .members = std::move(members)};
+          .members = std::move(members),
+          .has_snapshot_revisions = model::has_snapshot_revisions(status.raft_applied_index,
+                                                                  status.revision, voters, voters)};
 }
 
 }  // namespace

@@ -25,6 +25,7 @@ struct SourceMember {
   std::string caveat{};
   /// Under a CORRUPT alarm: whether it has the hash of a majority. nullopt: there is no such alarm.
   std::optional<bool> has_majority{};
+  bool has_snapshot_revisions = false;  ///< see model::has_snapshot_revisions()
 };
 
 bool has_corrupt_alarm(const model::Observation& seen);

@@ -83,6 +83,9 @@ class ClusterMonitor {
   void report_changes_since(const model::KnownCluster& known) {
     collect::restore_known_cluster(*evaluator_.state.judged, known);
   }
+  const std::vector<model::KnownCluster::Displaced>& displaced_clusters() const {
+    return collect::displaced_clusters(*evaluator_.state.judged);
+  }
   /// See collect::note_lost_revision().
   void set_lost_revision(std::int64_t revision) { lost_revision_ = revision; }
   /// Causes a step, from which on the cluster is not called healthy: see model::doubt_health().

@@ -39,7 +39,9 @@ struct StepFormat {
   ETCDMON_FIELDS(collect::MonitoringOptions, pulse_interval, health_check_interval,
                  metrics_interval, election_timeout, hash_check_interval, latency_probe,
                  write_probe, max_body);
-  ETCDMON_FIELDS(model::KnownCluster, id, members, endpoints, distribution, revision, applied);
+  ETCDMON_FIELDS(model::KnownCluster, id, members, endpoints, distribution, revision, applied,
+                 displaced);
+  ETCDMON_FIELDS(model::KnownCluster::Displaced, id, revision, applied, at, lacked_data);
   ETCDMON_FIELDS(model::KnownCluster::Endpoint, url, answered);
 
   ETCDMON_FIELDS(model::Observation, cluster, at, members, membership, endpoints, rivals, alarms,

@@ -13,7 +13,6 @@
 #include "archiver/restore_step.hpp"
 #include "async/when_all.hpp"
 #include "backup/summary.hpp"
-#include "base/printable_text.hpp"
 #include "base/units.hpp"
 #include "os/machine.hpp"
 
@@ -23,7 +22,6 @@ namespace {
 
 using namespace std::chrono_literals;
 using backup::Reason;
-using backup::Verification;
 using std::chrono::steady_clock;
 
 // Other programs and users may also make backups.
@@ -31,15 +29,7 @@ constexpr Duration kReadInterval = 10min;
 // Each request to a bucket is billed, and a working capture reports new backups.
 constexpr Duration kBucketReadInterval = 3h;
 constexpr auto kStopGrace = 1500ms;
-// Beyond `backup.timeout`, which the child applies itself.
-constexpr Duration kExtraTime = 1min;
 constexpr auto kInventoryNote = backup::BackupTracker::Note::kInventory;
-
-// Or requested by a user. Other backups must not postpone the schedule.
-const backup::BackupRecord* newest_scheduled(const std::vector<backup::BackupRecord>& backups) {
-  const auto found = std::ranges::find(backups, Reason::kNone, &backup::BackupRecord::reason);
-  return found == backups.end() ? nullptr : &*found;
-}
 
 }  // namespace
 
@@ -120,6 +110,7 @@ Task<> BackupLoop::stop() {
 void BackupLoop::reload() {
   for (auto& [name, cluster] : clusters_) {
     cluster.capture->reload();
+    cluster.encryption.check_again();
     cluster.changed.set();
   }
 }
@@ -206,7 +197,7 @@ bool BackupLoop::save_deletion(const std::string& name, Reason reason) {
   auto& cluster = found->second;
   cluster.deletion = reason;
   // A verification can be repeated, but the next compaction does not wait.
-  if (cluster.page.activity == "verification") {
+  if (cluster.page.activity == "verification" || cluster.is_encrypting) {
     interrupt(name);
     cluster.verified.clear();
   }
@@ -244,8 +235,10 @@ recovery::BackupState BackupLoop::state(const std::string& name) const {
 
 Duration BackupLoop::read_interval(const std::string& name) const {
   const auto& cluster = clusters_.at(name);
+  const bool is_local = host_.settings().s3.bucket.empty();
+  if (const auto sooner = cluster.encryption.listing_interval(is_local)) return *sooner;
   const bool is_watched = cluster.capture->tracker().is_whole() && cluster.page.last_error.empty();
-  return is_watched && !host_.settings().s3.bucket.empty() ? kBucketReadInterval : kReadInterval;
+  return is_watched && !is_local ? kBucketReadInterval : kReadInterval;
 }
 
 Task<> BackupLoop::serve(std::string name) {
@@ -262,6 +255,10 @@ Task<> BackupLoop::serve(std::string name) {
 Task<WallTime> BackupLoop::step(std::string name) {
   auto& cluster = clusters_.at(name);
   const auto later = SystemClock{}.now().wall + kBucketReadInterval;
+  if (!host_.settings().is_configured() || !host_.settings().encryption.enabled) {
+    cluster.encryption = {};
+    host_.set_findings(name, alert::kBackupsUnencrypted, {});
+  }
   if (!host_.settings().is_configured()) {
     cluster.page = {.cluster = name};
     cluster.is_requested = false;
@@ -291,6 +288,7 @@ Task<WallTime> BackupLoop::step(std::string name) {
     co_return next_backup(cluster.schedule, interval, now);
   }
   if (host_.settings().verify.enabled) co_await verify_new(name);
+  if (host_.settings().encryption.enabled) co_await encrypt_earlier(name);
   const auto now = SystemClock{}.now();
   if (cluster.deletion != Reason::kNone) co_return now.wall;
   const auto needed = cluster.capture->tracker().backup_due();
@@ -310,13 +308,7 @@ Task<WallTime> BackupLoop::step(std::string name) {
 
 Task<> BackupLoop::verify_new(std::string name) {
   auto& cluster = clusters_.at(name);
-  std::set<std::string> pending;
-  const auto* const newest = newest_scheduled(cluster.page.backups);
-  for (const auto& backup : cluster.page.backups) {
-    if ((&backup == newest || backup.reason != Reason::kNone) &&
-        backup.verification.state == Verification::State::kPending)
-      pending.insert(backup.name);
-  }
+  const auto pending = backup::due_verifications(cluster.page.backups);
   // If the file changes after its verification, it is verified again.
   std::erase_if(cluster.verified,
                 [&pending](const auto& tried) { return !pending.contains(tried); });
@@ -363,6 +355,27 @@ Task<> BackupLoop::repeat_verification(std::string name) {
   }
 }
 
+Task<> BackupLoop::encrypt_earlier(std::string name) {
+  auto& cluster = clusters_.at(name);
+  auto& progress = cluster.encryption;
+  if (cluster.deletion != Reason::kNone ||
+      !progress.is_due(cluster.page.backups, steady_clock::now()))
+    co_return;
+  const auto before = progress.left();
+  const auto output = co_await run(name, "encrypt");
+  if (!output && cluster.deletion != Reason::kNone) co_return;
+  progress.note_run(output ? backup::parse_plain_files(*output) : output.error(),
+                    cluster.page.backups, steady_clock::now());
+  if (const auto* const access = host_.access(name)) {
+    host_.set_findings(name, alert::kBackupsUnencrypted,
+                       progress.findings(cluster.page, host_.settings().encryption, *access));
+  }
+  if (progress.left() == before || progress.is(backup::PlainFiles::State::kUntestedKey)) co_return;
+  // The files have other names now.
+  cluster.capture->refresh();
+  (void)co_await read_backups(name);
+}
+
 Task<Result<void>> BackupLoop::read_backups(std::string name) {
   auto& cluster = clusters_.at(name);
   const auto output = co_await run(name, "list");
@@ -374,7 +387,10 @@ Task<Result<void>> BackupLoop::read_backups(std::string name) {
   }
   if (cluster.reported && *records != cluster.page.backups) cluster.capture->refresh();
   cluster.page.backups = *std::move(records);
+  const auto others = cluster.page.changes.other_clusters.size();
   read_storage_facts(*output, cluster.page);
+  // Backups that turn out to be another cluster's leave the list, but have not vanished.
+  if (cluster.page.changes.other_clusters.size() > others) cluster.may_have_fewer = true;
   take_inventory(name, cluster);
   log_room(name, cluster);
   update_schedule(cluster);
@@ -403,7 +419,7 @@ void BackupLoop::take_inventory(const std::string& name, Cluster& cluster) {
   const auto& settings = host_.settings();
   Inventory::Listing listing{.location = cluster.page.location,
                              .host = settings.directory.empty() ? "" : os::host_name(),
-                             .follows_backup = std::exchange(cluster.has_tried_backup, false),
+                             .follows_backup = std::exchange(cluster.may_have_fewer, false),
                              .keep_count = settings.keep_count,
                              .deleted = cluster.page.deleted};
   for (const auto& backup : cluster.page.backups) listing.names.insert(backup.name);
@@ -489,7 +505,7 @@ Task<> BackupLoop::make_backup(std::string name, Reason reason) {
   auto flag = reason == Reason::kNone ? std::string() : fmt::format("--reason={}", name_of(reason));
   const auto began = SystemClock{}.now();
   const auto output = co_await run(name, "now", std::move(flag));
-  cluster.has_tried_backup = true;
+  cluster.may_have_fewer = true;
   cluster.capture->tracker().note_backup(began, SystemClock{}.now(), reason == Reason::kChangeLog,
                                          output.has_value());
   if (output) {
@@ -521,20 +537,9 @@ void BackupLoop::forget_failures(const std::string& name, Cluster& cluster) {
 }
 
 void BackupLoop::report_failures(const std::string& name, const backup::Failures& failures) const {
-  std::vector<alert::Finding> findings;
-  if (failures.count > 0) {
-    auto& finding = findings.emplace_back();
-    finding.summary = printable_line(
-        failures.count == 1 ? fmt::format("The last backup of {} failed: {}.", name, failures.why)
-                            : fmt::format("The last {} backups of {} failed: {}.", failures.count,
-                                          name, failures.why));
-    const auto& capture = clusters_.at(name).capture;
-    if (capture && capture->tracker().lacks_base())
-      finding.summary += " Until one succeeds, new changes cannot be restored.";
-    finding.value = failures.count;
-    finding.stays_pending = failures.count == 1;
-  }
-  host_.set_findings(name, alert::kBackupFailing, std::move(findings));
+  const auto& capture = clusters_.at(name).capture;
+  host_.set_findings(name, alert::kBackupFailing,
+                     find_failures(name, failures, capture && capture->tracker().lacks_base()));
 }
 
 Task<BackupLoop::Output> BackupLoop::run(std::string name, std::string subcommand,
@@ -544,10 +549,7 @@ Task<BackupLoop::Output> BackupLoop::run(std::string name, std::string subcomman
   const auto place = co_await places.acquire(Deadline::max());
   auto configuration = host_.configuration_of(name);
   if (!configuration) co_return std::move(configuration).error();
-  const auto& settings = host_.settings();
-  // The child verifies, encrypts and stores an encrypted backup, each within `backup.timeout`.
-  const int parts = settings.encryption.enabled && subcommand == "now" ? 4 : 1;
-  const auto limit = steady_clock::now() + parts * Duration(settings.timeout) + kExtraTime;
+  const auto limit = steady_clock::now() + time_limit_of(subcommand, host_.settings());
   std::vector<std::string> arguments{subcommand};
   // The verification is a step of its own, which a repair may interrupt without losing the backup.
   if (subcommand == "now") arguments.emplace_back("--no-verify");
@@ -555,17 +557,21 @@ Task<BackupLoop::Output> BackupLoop::run(std::string name, std::string subcomman
   auto child = start_backup_command(executor_, std::move(arguments));
   if (!child) co_return std::move(child).error();
   cluster.child = *std::move(child);
-  if (subcommand != "list") cluster.page.activity = subcommand == "now" ? "backup" : "verification";
+  if (subcommand == "now") cluster.page.activity = "backup";
+  if (subcommand == "verify") cluster.page.activity = "verification";
+  cluster.is_encrypting = subcommand == "encrypt";
   BackupInput input{.cluster = name, .configuration = *std::move(configuration)};
   host_.set_backup_running(name, subcommand == "now");
   auto output = co_await finish_backup_command(cluster.child, std::move(input), limit);
   host_.set_backup_running(name, false);
   cluster.child.reset();
   cluster.page.activity.clear();
+  cluster.is_encrypting = false;
   if (!output && output.error().code == ErrorCode::kDeadlineExceeded)
     co_return Error{ErrorCode::kDeadlineExceeded, "took longer than `backup.timeout`"};
   if (!output) co_return std::move(output).error();
-  if (subcommand == "now") log_warnings(name, cluster, std::move(output->warnings));
+  if (subcommand == "now" || (subcommand == "encrypt" && !output->warnings.empty()))
+    log_warnings(name, cluster, std::move(output->warnings));
   co_return std::move(output->json);
 }
 

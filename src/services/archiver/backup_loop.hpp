@@ -83,7 +83,7 @@ class BackupLoop : public interfaces::BackupService {
     backup::ScheduleState schedule{};
     Inventory inventory{};
     mutable std::vector<backup::CoveredTime> stretches{};  ///< state() returns a view of them
-    bool has_tried_backup = false;                         ///< since the last listing
+    bool may_have_fewer = false;       ///< backups than in the last listing, as after retention
     std::set<std::string> verified{};  ///< pending backups whose verification was tried
     std::set<std::string> repeated{};  ///< older ones whose verification was repeated
     std::optional<SteadyTime> next_repeat{};

@@ -406,7 +406,8 @@ const std::vector<StepCase> kSteps = {
     {"BackupDiskLow", "", as_it_is,
      "Free space on that disk, or move the backups to a larger disk or a bucket.\n$ \n()"},
     {"BackupsShared", "", as_it_is,
-     "Give one of the clusters another name, directory or prefix.\n$ \n()"},
+     "Give one of the clusters another name, directory or prefix. If the endpoints only led to "
+     "another cluster for a while, delete its files.\n$ \n()"},
     {"BackupsUnverified", "", as_it_is,
      "Install etcd and its tools, in the cluster's minor version, in the monitor's PATH or in "
      "`backup.verify.etcd_dir`. Then take a backup.\n"

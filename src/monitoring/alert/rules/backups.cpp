@@ -84,7 +84,9 @@ std::vector<Rule> backup_rules() {
        .ended = {Condition::kNone,
                  "No other cluster writes to the backups of {cluster} any more. The folder was "
                  "shared for {duration}."},
-       .next = without_command("Give one of the clusters another name, directory or prefix.")},
+       .next =
+           without_command("Give one of the clusters another name, directory or prefix. If the "
+                           "endpoints only led to another cluster for a while, delete its files.")},
       {.name = kBackupsUnverified,
        .help = "The monitor cannot test its backups with a restore.",
        .tuning = after(10min, 10s),

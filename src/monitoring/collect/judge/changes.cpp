@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "collect/judge/checks.hpp"
+#include "model/cluster_origin.hpp"
 #include "model/restore_token.hpp"
 
 namespace etcdmon::collect {
@@ -25,6 +26,9 @@ constexpr int kSafeVoters = 3;
 constexpr const char* kOwnRestore =
     "It was restored with a plan of etcd-monitor. Clients that watch or cache keys do not notice "
     "it.";
+constexpr const char* kStranger =
+    "It has another cluster ID and other members. Before you restore anything, check that its "
+    "endpoints do not lead to another cluster.";
 
 struct Revisions {
   int voters = 0;  ///< that answer
@@ -55,13 +59,10 @@ std::int64_t entries_without_revision(const DataPosition& position) {
   return static_cast<std::int64_t>(position.applied) - position.revision;
 }
 
-// A restore begins a new raft log, but keeps the revision of the snapshot. Every new log has an
-// entry that adds each member, one for each member that starts, one for the leader and one for the
-// version; and revisions begin at 1.
 bool has_snapshot_data(const CheckContext& context, const Revisions& revisions,
                        const DataPosition& position) {
-  return position.revision > 1 &&
-         entries_without_revision(position) <= context.input.voters + revisions.voters;
+  return model::has_snapshot_revisions(position.applied, position.revision, context.input.voters,
+                                       revisions.voters);
 }
 
 // Clients may have written before the monitor saw the cluster. Disks that were rolled back also
@@ -242,6 +243,34 @@ void find_unseen_rollback(const CheckContext& context, const DataPosition& now) 
   if (is_proven) cluster.rolled_back->revision_before = static_cast<double>(cluster.lost_revision);
 }
 
+// If a displaced cluster has returned, what the other one had is no measure for it.
+void follow_new_id(const CheckContext& context, const Revisions& revisions) {
+  auto& cluster = context.memory.cluster;
+  auto& identity = context.memory.identity;
+  const auto& seen = context.input.observation;
+  const auto& now = revisions.newest;
+  const auto& before = cluster.seen ? cluster.seen : cluster.before_restart;
+  const auto own =
+      identity.replace({.id = identity.id(),
+                        .revision = cluster.revision,
+                        .applied = before ? before->applied : 0,
+                        .at = seen.at.wall,
+                        .lacked_data = cluster.rolled_back.has_value()},
+                       now.cluster, seen.membership.members,
+                       {.has_snapshot_data = has_snapshot_data(context, revisions, now),
+                        .is_own_restore = is_own_restore(context)});
+  if (!own) return;
+  cluster.revision = own->revision;
+  cluster.before_restart = {.cluster = own->id, .applied = own->applied, .revision = own->revision};
+  cluster.seen.reset();
+  cluster.first_lower.reset();
+  cluster.new_id_at.reset();
+  if (now.revision >= own->revision) cluster.unreported = DataChange::kReturned;
+  if (own->lacked_data) return;
+  cluster.replaced.reset();
+  end_older_data(cluster);
+}
+
 void find_older_data(const CheckContext& context, ClusterMemory& cluster) {
   const auto now = context.input.now;
   const auto revisions = present_revisions(context);
@@ -255,6 +284,11 @@ void find_older_data(const CheckContext& context, ClusterMemory& cluster) {
   if (const auto& before = cluster.seen ? cluster.seen : cluster.before_restart;
       before && before->cluster != revisions.newest.cluster)
     cluster.new_id_at = now;
+  auto& identity = context.memory.identity;
+  if (!identity.id().none() && identity.id() != revisions.newest.cluster)
+    follow_new_id(context, revisions);
+  identity.confirm(revisions.newest.cluster, context.input.observation.membership.members,
+                   context.input.observation.at.wall);
   // The revision in state.db may be minutes older than the end of the change log.
   if (!cluster.rolled_back) cluster.revision = std::max(cluster.revision, cluster.lost_revision);
   if (revisions.newest.revision >= cluster.revision) {
@@ -267,6 +301,8 @@ void find_older_data(const CheckContext& context, ClusterMemory& cluster) {
                                                        context.input.observation.pulse_rounds, now);
     if (lower.samples < kLowerPulses || now - lower.since < kRevisionLowerFor) return;
     explain_lower_revision(context, revisions, lower.since);
+    if (identity.is_stranger() && cluster.new_id_at >= lower.since)
+      cluster.rolled_back->detail = kStranger;
     cluster.revision = revisions.lowest;
   }
   cluster.seen = revisions.newest;

@@ -242,7 +242,12 @@ void add_restore_event(const JudgeInput& input, const model::LeaderAssessment& l
   if ((is_other || is_behind) && (state.cluster.is_interrupted || state.cluster.first_lower))
     return;
   reported.restored_since.reset();
-  if (is_other || is_behind) {
+  if (is_other && state.identity.is_stranger()) {
+    recorder.add(
+        EventKind::kClusterRestored, Severity::kWarning, {}, {},
+        fmt::format("Another cluster answers at the endpoints of {}: its ID is {}, not {}.",
+                    input.cluster(), to_hex(now.cluster), to_hex(known->cluster)));
+  } else if (is_other || is_behind) {
     recorder.add(EventKind::kClusterRestored, Severity::kWarning, {}, {},
                  describe_restore(input.cluster(), known->revision, now.revision));
   }

@@ -31,6 +31,8 @@ void restore_leader_changes(JudgeState& state, std::vector<model::LeaderChange> 
 
 /// After a restart of the monitor: changes of the members and of the data since then are reported.
 void restore_known_cluster(JudgeState& state, const model::KnownCluster& known);
+/// For the KnownCluster of the next start.
+const std::vector<model::KnownCluster::Displaced>& displaced_clusters(const JudgeState& state);
 
 struct Judgement {
   JudgeStatePtr state;

@@ -127,6 +127,7 @@ JudgeStatePtr make_judge_state(const std::vector<model::Alert>& firing, Now now)
 }
 
 void restore_known_cluster(JudgeState& state, const model::KnownCluster& known) {
+  state.identity = ClusterIdentityMemory(known);
   state.reported.members = known.members;
   state.reported.position = LogPosition{.cluster = known.id, .revision = known.revision};
   state.cluster.revision = known.revision;
@@ -136,6 +137,10 @@ void restore_known_cluster(JudgeState& state, const model::KnownCluster& known) 
       static_cast<int>(std::ranges::count(known.members, false, &model::MemberEntry::learner));
   for (const auto& member : known.members)
     if (!member.name.empty()) state.labels[member.id] = member.name;
+}
+
+const std::vector<model::KnownCluster::Displaced>& displaced_clusters(const JudgeState& state) {
+  return state.identity.displaced();
 }
 
 void restore_leader_changes(JudgeState& state, std::vector<model::LeaderChange> changes, Now now) {

@@ -10,6 +10,7 @@
 
 #include "collect/judge/changes.hpp"
 #include "collect/judge/commit_memory.hpp"
+#include "collect/judge/identity.hpp"
 #include "collect/judge/judge.hpp"
 #include "collect/judge/leak_memory.hpp"
 #include "collect/judge/link_memory.hpp"
@@ -236,6 +237,7 @@ struct JudgeState {
   std::optional<SteadyTime> mixed_versions_since;
   PendingVerdicts pending;
   ClusterMemory cluster;
+  ClusterIdentityMemory identity;
   WatchMemory watches;
   LeakMemory leaks;
   RejectionMemory rejections;

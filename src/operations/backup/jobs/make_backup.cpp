@@ -13,6 +13,7 @@
 #include "backup/encryption.hpp"
 #include "backup/jobs/verify.hpp"
 #include "backup/work_directory.hpp"
+#include "model/restore_token.hpp"
 #include "os/file.hpp"
 
 namespace etcdmon::backup {
@@ -64,6 +65,8 @@ Result<BackupRecord> take_snapshot(Job& job, const MemberAccess& access, const S
   // Those in the snapshot may lack names and URLs.
   if (!source.members.empty()) record->members = source.members;
   record->etcd_version = source.version;
+  record->began_empty = !source.has_snapshot_revisions && !source.members.empty() &&
+                        !model::was_restored_by_plan(source.members.front(), started.wall);
   if (!job.settings().verify.enabled) {
     record->verification = {.state = Verification::State::kNotVerified,
                             .why = std::string(kVerificationIsOff)};

@@ -39,30 +39,35 @@ std::uint64_t common_applied_index(const model::Observation& seen) {
 
 }  // namespace
 
-std::optional<store::Change> ClusterMemory::update(const model::ClusterView& view) {
-  return save(view, std::chrono::minutes(5));
+std::optional<store::Change> ClusterMemory::update(const model::ClusterView& view,
+                                                   const Displaced& displaced) {
+  return save(view, displaced, std::chrono::minutes(5));
 }
 
-std::optional<store::Change> ClusterMemory::finish(const model::ClusterView& view) {
+std::optional<store::Change> ClusterMemory::finish(const model::ClusterView& view,
+                                                   const Displaced& displaced) {
   saved_[view.cluster].health_check.reset();
-  return save(view, Duration(0));
+  return save(view, displaced, Duration(0));
 }
 
 std::optional<store::Change> ClusterMemory::save(const model::ClusterView& view,
+                                                 const Displaced& displaced,
                                                  Duration revision_every) {
   const auto& seen = view.observation;
   const auto& list = seen.membership;
   if (!list.confirmed_at || !list.cluster_id || view.assessment.quorum.has_quorum != true)
     return std::nullopt;
   auto& saved = saved_[view.cluster];
-  if (saved.health_check == seen.last_health_check && saved.cluster.members == list.members)
+  if (saved.health_check == seen.last_health_check && saved.cluster.members == list.members &&
+      saved.cluster.displaced == displaced)
     return std::nullopt;
   saved.health_check = seen.last_health_check;
   model::KnownCluster known{.id = *list.cluster_id,
                             .members = list.members,
                             .distribution = seen.distribution,
                             .revision = saved.cluster.revision,
-                            .applied = saved.cluster.applied};
+                            .applied = saved.cluster.applied,
+                            .displaced = displaced};
   for (const auto& endpoint : seen.endpoints)
     known.endpoints.push_back({endpoint.url, endpoint.answered});
   const auto revision = alert::common_revision(seen);
@@ -182,8 +187,10 @@ Task<> MonitoredClusters::remove(std::string name) {
 
 void MonitoredClusters::start(ClusterMonitor& cluster) {
   auto listener = make_listener_(cluster.name());
-  listener.on_view = [this, next = std::move(listener.on_view)](const model::ClusterViewPtr& view) {
-    if (auto change = memory_.update(*view)) state_.writer().add(*std::move(change));
+  listener.on_view = [this, &cluster,
+                      next = std::move(listener.on_view)](const model::ClusterViewPtr& view) {
+    if (auto change = memory_.update(*view, cluster.displaced_clusters()))
+      state_.writer().add(*std::move(change));
     if (next) next(view);
   };
   listener.save_causes = [this, name = cluster.name()](const auto& causes) {
@@ -196,8 +203,10 @@ Task<> MonitoredClusters::stop() {
   std::vector<Task<>> stops;
   for (const auto& cluster : clusters_) stops.push_back(cluster->stop());
   co_await async::when_all(std::move(stops));
-  for (const auto& cluster : clusters_)
-    if (auto change = memory_.finish(*cluster->view())) state_.writer().add(*std::move(change));
+  for (const auto& cluster : clusters_) {
+    if (auto change = memory_.finish(*cluster->view(), cluster->displaced_clusters()))
+      state_.writer().add(*std::move(change));
+  }
   co_await scope_.close();
 }
 

@@ -49,11 +49,13 @@ class LargeHeap {
 /// Threads: one owner.
 class ClusterMemory {
  public:
+  using Displaced = std::vector<model::KnownCluster::Displaced>;
+
   /// The change of state.db: at once for other members or addresses, else every five minutes if the
   /// revision has changed.
-  std::optional<store::Change> update(const model::ClusterView& view);
+  std::optional<store::Change> update(const model::ClusterView& view, const Displaced& displaced);
   /// When the monitor stops, so that it notices a rollback of the last minutes too.
-  std::optional<store::Change> finish(const model::ClusterView& view);
+  std::optional<store::Change> finish(const model::ClusterView& view, const Displaced& displaced);
   void forget(const std::string& cluster) { saved_.erase(cluster); }
 
  private:
@@ -63,7 +65,8 @@ class ClusterMemory {
     std::optional<SteadyTime> health_check;  ///< the last one that was looked at
   };
 
-  std::optional<store::Change> save(const model::ClusterView& view, Duration revision_every);
+  std::optional<store::Change> save(const model::ClusterView& view, const Displaced& displaced,
+                                    Duration revision_every);
 
   std::map<std::string, Saved> saved_;
 };
