@@ -709,7 +709,9 @@ class Proof(BackupCase):
     def test_a_corrupt_member_is_not_the_source(self) -> None:
         self.start_cluster(3)
         self.cluster.ctl("put", "a", "value-as-written")
-        damaged = self.backup_json("now", "--no-verify")["member"]
+        first = self.backup_json("now", "--no-verify")
+        self.assertTrue(first["hash_confirmed"])
+        damaged = first["member"]
         self.cluster.ctl("put", "b", "1")
         self.cluster.kill(damaged)
         database = self.folder / damaged / "member/snap/db"
@@ -717,6 +719,10 @@ class Proof(BackupCase):
         database.write_bytes(database.read_bytes().replace(b"value-as-written", b"value-is-damaged"))
         self.cluster.start(damaged)
         self.cluster.await_healthy(damaged)
+        before_alarm = self.backup_json("now")
+        self.assertEqual((before_alarm["hash_confirmed"], before_alarm["verification"]["state"]), (True, "restored"))
+        self.assertNotIn(b"value-is-damaged", (self.backups / before_alarm["name"]).read_bytes())
+
         # As etcd 3.5 raises it: without a member.
         alarm = json.dumps({"action": "ACTIVATE", "memberID": "0", "alarm": "CORRUPT"}).encode()
         urllib.request.urlopen(f"{self.cluster.url(damaged)}/v3/maintenance/alarm", alarm, timeout=20).close()
@@ -731,6 +737,24 @@ class Proof(BackupCase):
         self.cluster.kill(*(name for name in self.cluster.names if name != good["member"]))
         self.assertEqual(self.backup_json("restore-plan")["backup"]["name"], good["name"])
         self.assertIn("is doubtful", " ".join(self.backup_json("restore-plan", doubtful["name"])["notes"]))
+
+    def test_two_members_that_differ_have_no_verified_backup(self) -> None:
+        self.start_cluster(2)
+        self.cluster.ctl("put", "a", "value-as-written")
+        self.cluster.ctl("compaction", "2", "--physical")
+        self.assertTrue(self.backup_json("now", "--no-verify")["hash_confirmed"], "the latest revision is compacted")
+        self.cluster.kill("m2")
+        database = self.folder / "m2/member/snap/db"
+        self.assertIn(b"value-as-written", database.read_bytes())
+        database.write_bytes(database.read_bytes().replace(b"value-as-written", b"value-is-damaged"))
+        self.cluster.start("m2")
+        for name in self.cluster.names:
+            self.cluster.await_healthy(name)
+        self.cluster.ctl("put", "b", "1")
+        for command in ("now", "verify"):
+            verification = self.backup_json(command, code=1)["verification"]
+            self.assertEqual(verification["state"], "doubtful")
+            self.assertIn("no majority shows which is right", verification["why"])
 
     def test_check_needs_a_test_restore_and_the_monitor_says_what_is_missing(self) -> None:
         self.start_cluster(1)

@@ -147,6 +147,7 @@ struct BackupRecordFormat {
     field.sparse("encrypted_at_rest", record.has_encrypted_values);
     field.only_if(record.chain.has_value(), "chain", record.chain, kChain);
     field.sparse("majority", record.has_majority);
+    field.sparse("hash_confirmed", record.is_hash_confirmed);
     field.sparse("began_empty", record.began_empty);
     field.sparse("loss_after", record.loss_after);
     field.sparse("corrected_time", record.corrected_time, stored::kRfc3339);

@@ -143,6 +143,8 @@ struct BackupRecord {
   std::optional<Chain> chain{};
   /// It was taken under a CORRUPT alarm, from a member that had the hash of a majority.
   bool has_majority = false;
+  /// Its keys had the hash of a majority of the voters. False also if they were not compared.
+  bool is_hash_confirmed = false;
   /// Nothing showed that its cluster had been restored from a snapshot. False also if unknown.
   bool began_empty = false;
 

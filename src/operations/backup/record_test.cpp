@@ -32,6 +32,8 @@ TEST(BackupRecordText, IsReadAgain) {
   record.cluster_id = ClusterId{0xcdf818194e3a8c32};
   record.has_namespaces = false;
   record.lacks_v2_data = true;
+  record.is_hash_confirmed = true;
+  record.began_empty = true;
   record.loss_after = "the revision fell from 7 to 1";
   record.uptime = {.boot = "9c1b", .time = 90s};
   record.encryption = Encryption{.recipients = {"age1"}, .bytes = 24'900, .sha256 = "cd34"};

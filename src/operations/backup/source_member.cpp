@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "etcd/cluster_state.hpp"
 #include "etcd/errors.hpp"
 #include "model/cluster_origin.hpp"
 
@@ -16,6 +17,8 @@ namespace {
 
 // Entries that a follower may lag behind the leader: less than a second of a busy cluster.
 constexpr std::uint64_t kMaxLag = 5'000;
+// As for the monitor's own comparison of hashes: a scan delays the member's writes.
+constexpr std::uint64_t kLargestHashed = std::uint64_t{2} << 30U;
 
 struct Candidate {
   const model::MemberFacts* facts = nullptr;
@@ -94,6 +97,35 @@ SourceMember source_of(const Candidate& candidate, const model::Observation& see
                                                                   status.revision, voters, voters)};
 }
 
+// A member that has not answered yet counts: the inspection ends with the first good source.
+Witnesses witnesses_of(const Candidate& source, const model::ClusterView& view) {
+  const auto& members = view.observation.members;
+  Witnesses witnesses;
+  std::optional<Voter> leader;
+  for (const auto& member : view.assessment.members) {
+    if (!member.voter) continue;
+    ++witnesses.voters;
+    const auto facts =
+        std::ranges::find(members, member.id, [](const auto& each) { return each.entry.id; });
+    if (facts == members.end()) continue;
+    Voter voter{member.id, member.name, facts->endpoint,
+                facts->status ? facts->status->version : std::string()};
+    if (&member == source.assessment) {
+      witnesses.source = std::move(voter);
+    } else if (member.healthy != false && member.leader) {
+      leader = std::move(voter);
+    } else if (member.healthy != false) {
+      witnesses.others.push_back(std::move(voter));
+    }
+  }
+  if (leader) witnesses.others.push_back(*std::move(leader));
+  const auto healthy = witnesses.others.size() + 1;
+  const bool can_spare_one =
+      healthy == witnesses.voters || healthy > etcd::quorum_of(witnesses.voters);
+  if (!can_spare_one || source.facts->status->db_size > kLargestHashed) witnesses.others.clear();
+  return witnesses;
+}
+
 }  // namespace
 
 // Without a quorum, the list of alarms cannot be read, but each member's status has them.
@@ -139,6 +171,7 @@ Result<std::vector<SourceMember>> choose_sources(const model::ClusterView& view,
     if (!candidate.can_replace(best)) continue;
     sources.push_back(source_of(candidate, seen));
     sources.back().caveat = caveat_of(candidate, best, view.assessment);
+    sources.back().witnesses = witnesses_of(candidate, view);
     if (has_corrupt_alarm(seen)) sources.back().has_majority = !majority.empty();
   }
   return sources;

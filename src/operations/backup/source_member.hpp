@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "backup/majority.hpp"
 #include "base/result.hpp"
 #include "model/cluster_view.hpp"
 
@@ -26,6 +27,9 @@ struct SourceMember {
   /// Under a CORRUPT alarm: whether it has the hash of a majority. nullopt: there is no such alarm.
   std::optional<bool> has_majority{};
   bool has_snapshot_revisions = false;  ///< see model::has_snapshot_revisions()
+  /// The healthy voters, the leader last. It has no others if a scan of their keys could harm the
+  /// cluster.
+  Witnesses witnesses{};
 };
 
 bool has_corrupt_alarm(const model::Observation& seen);

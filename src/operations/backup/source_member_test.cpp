@@ -211,5 +211,30 @@ TEST(ChooseSource, SeesACorruptAlarmInTheStatusOfAMember) {
   EXPECT_TRUE(has_corrupt_alarm(seen));
 }
 
+TEST(Witnesses, AreAskedOnlyIfTheClusterCanSpareThem) {
+  const Member leader{.name = "a", .leader = true};
+  const Member down{.name = "z", .reach = Reach::kUnreachable, .healthy = false};
+  const Member learner{.name = "l", .voter = false, .learner = true};
+  const struct {
+    std::vector<Member> members;
+    std::uint64_t db_size;
+    const char* asked;
+  } table[] = {
+      {{leader, {"b"}, {"c"}, learner}, 1'000, "ca"},
+      {{leader, {"b"}, {"c"}}, 3'000'000'000, ""},
+      {{leader, {"b"}, down}, 1'000, ""},
+      {{leader, {"b"}, {"c"}, {"d"}, down}, 1'000, "cda"},
+  };
+  for (const auto& row : table) {
+    auto view = view_of(row.members);
+    view.observation.members[1].status->db_size = row.db_size;
+    const auto witnesses = choose_sources(view).value().front().witnesses;
+    std::string asked;
+    for (const auto& other : witnesses.others) asked += other.name;
+    EXPECT_EQ(witnesses.source.name, "b");
+    EXPECT_EQ(asked, row.asked);
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::backup

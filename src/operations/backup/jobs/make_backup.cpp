@@ -84,6 +84,21 @@ bool is_fault_of_member(const Error& error) {
          (error.code == kUnavailable || error.code == kDeadlineExceeded || error.code == kDataLoss);
 }
 
+// A test restore cannot show that the member had damaged data, and etcd may not know it yet.
+// Returns whether a majority has other data.
+bool is_outvoted(Job& job, const MemberAccess& access, const SourceMember& source,
+                 const std::string& file, BackupRecord& record) {
+  using enum HashComparison::Result;
+  // Under a CORRUPT alarm, the hashes were compared before the source was chosen.
+  record.is_hash_confirmed = record.has_majority;
+  if (!job.settings().verify.enabled || record.has_majority || record.is_doubtful()) return false;
+  auto compared = compare_snapshot(job, access, source.witnesses, file, record.revision);
+  record.is_hash_confirmed = compared.result == kConfirmed;
+  if (compared.result == kDisputed || compared.result == kOutvoted)
+    record.verification = {.state = Verification::State::kDoubtful, .why = std::move(compared.why)};
+  return compared.result == kOutvoted;
+}
+
 // Tries `sources`, of which there is at least one, in their order.
 Result<BackupRecord> take_from_any(Job& job, const BackupOrder& order,
                                    const std::vector<SourceMember>& sources,
@@ -91,6 +106,11 @@ Result<BackupRecord> take_from_any(Job& job, const BackupOrder& order,
   for (std::size_t i = 0;; ++i) {
     const auto& source = sources[i];
     auto record = take_snapshot(job, order.access, source, file);
+    if (record && is_outvoted(job, order.access, source, file, *record) && i + 1 < sources.size()) {
+      job.warn(fmt::format("{} may be damaged, trying {}: {}", source.name, sources[i + 1].name,
+                           record->verification.why));
+      continue;
+    }
     if (record && !job.stop()) record->lacks_v2_data = order.has_v2_data(source);
     if (record && !source.caveat.empty())
       job.warn(fmt::format("taken from {}: {}", source.name, source.caveat));

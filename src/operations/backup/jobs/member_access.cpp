@@ -13,6 +13,8 @@
 #include "etcd/cluster_connection.hpp"
 #include "etcd/kv.hpp"
 #include "etcd/snapshot.hpp"
+#include "snapshot/bolt_file.hpp"
+#include "snapshot/snapshot_contents.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::backup {
@@ -20,6 +22,7 @@ namespace etcdmon::backup {
 namespace {
 
 constexpr std::chrono::seconds kShortCall{10};
+constexpr Duration kLongestComparison = std::chrono::minutes(1);
 
 Result<etcd::ClusterConnectionOptions> connection_to(const MemberAccess& access,
                                                      const std::string& url) {
@@ -85,6 +88,30 @@ Result<std::vector<MemberId>> ask_for_majority(Job& job, const MemberAccess& acc
     if (!asked) return asked.error();
   }
   return find_majority(hashes, voters);
+}
+
+HashComparison compare_snapshot(Job& job, const MemberAccess& access, const Witnesses& witnesses,
+                                const std::string& path, std::int64_t revision) {
+  const auto file = snapshot::MappedFile::open(path);
+  if (!file) return {};
+  auto& loop = job.loop();
+  net::Resolver resolver(loop.get_executor());
+  const auto now = std::chrono::steady_clock::now();
+  const auto deadline = now + std::min<Duration>(kLongestComparison, (job.deadline() - now) / 2);
+  const auto of_member = [&](const Voter& voter) -> std::optional<DataHash> {
+    const auto options = connection_to(access, voter.endpoint);
+    if (!options || job.stop() || std::chrono::steady_clock::now() >= deadline) return std::nullopt;
+    etcd::ClusterConnection connection(loop.get_executor(), resolver, *options, Logger{});
+    const auto hash = run_interruptible(loop, read_data_hash(connection, voter.id, revision),
+                                        job.stop(), deadline);
+    run_on(loop, connection.close());
+    return hash.value_or(std::nullopt);
+  };
+  const auto of_snapshot = [&](std::int64_t compact_revision) {
+    const auto hash = snapshot::kv_hash(file->bytes(), revision, compact_revision);
+    return hash ? std::optional(*hash) : std::nullopt;
+  };
+  return compare_with_majority(witnesses, {of_member, of_snapshot});
 }
 
 Result<void> receive_snapshot(Job& job, const MemberAccess& access, const SourceMember& member,

@@ -22,6 +22,11 @@ struct MemberAccess {
 Result<std::vector<MemberId>> ask_for_majority(Job& job, const MemberAccess& access,
                                                const model::ClusterView& view);
 
+/// Compares the snapshot in `path`, which has `revision`, with the data of the `witnesses`. Takes
+/// at most a minute, and half of the job's remaining time.
+HashComparison compare_snapshot(Job& job, const MemberAccess& access, const Witnesses& witnesses,
+                                const std::string& path, std::int64_t revision);
+
 /// Writes the member's snapshot to `path`, and checks its SHA-256.
 /// Errors: those of etcd::save_snapshot() and Job::wait().
 Result<void> receive_snapshot(Job& job, const MemberAccess& access, const SourceMember& member,

@@ -69,7 +69,9 @@ std::optional<Verification> judge_file(const BackupRecord& record, const std::st
   if (!record.sha256.empty() && file->record.sha256 != record.sha256)
     return restore_failed(record.name + " has changed since it was written: its SHA-256 differs");
   if (file->unpacked) return restore_failed(path + " was compressed after it was written");
-  if (record.is_doubtful() || (file->has_corrupt_alarm && !record.has_majority)) return doubtful();
+  if (record.is_doubtful())
+    return Verification{.state = State::kDoubtful, .why = record.verification.why};
+  if (file->has_corrupt_alarm && !record.has_majority) return doubtful();
   return std::nullopt;
 }
 

@@ -59,6 +59,12 @@ void print_verification(const std::string& cluster, const backup::VerifiedBackup
                human_duration(*result.restore_time),
                human_number(static_cast<double>(record.revision)),
                human_number(static_cast<double>(record.keys)));
+  const bool has_peers =
+      std::ranges::count(record.members, false, &model::MemberEntry::learner) > 1;
+  // Only the monitor's own backups have a member.
+  if (result.state == State::kRestored && !record.member.empty() && has_peers &&
+      !record.is_hash_confirmed)
+    fmt::print("  Its hash was not compared with that of the other members.\n");
   if (const auto proof = to_string(result.changes); !proof.empty()) fmt::print("  {}\n", proof);
   if (verified.is_checksum_only && result.state != State::kFailed)
     fmt::print("  For a test restore, set AGE_KEY_FILE to the file with the secret key.\n");

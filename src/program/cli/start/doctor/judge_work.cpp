@@ -272,8 +272,9 @@ Finding judge_backups(const openapi::Backups& page, const openapi::Setup& setup,
   if (!is_own) return unknown("The monitor has not taken a backup since it started.");
   const auto& verification = newest->verification;
   if (verification.state == "doubtful") {
-    return failed(fmt::format("{} is doubtful: {}.", newest->name, verification.why),
-                  "Resolve the CORRUPT alarm; `etcd-monitor status` has the steps.");
+    return failed(
+        fmt::format("{} is doubtful: {}.", newest->name, verification.why),
+        "Replace the damaged member; `etcd-monitor rules show AlarmCorrupt` has the steps.");
   }
   if (verification.state != "restored" && setup.verifies_backups != true) {
     return unknown(fmt::format("{} was taken, but verification is off.", newest->name),
