@@ -221,18 +221,20 @@ class Renamed(BackupCase):
             self.cluster.await_healthy("m1")
 
         self.start_cluster(1)
-        self.cluster.ctl("put", "prod", "1")
+        for number in range(16):
+            self.cluster.ctl("put", "prod", str(number))
         monitor_until("the backup of prod", lambda states: states == ["restored"])
         replace_data("prod", "staging")
-        for number in range(5):
+        for number in range(18):
             self.cluster.ctl("put", "staging", str(number))
         monitor_until("the backup of staging", lambda states: states == 2 * ["restored"])
+        self.wait("the alert", lambda: "restored or replaced" in json.dumps(self.api("alerts")))
         foreign = self.names()[0]
         replace_data("staging", "prod")
         self.start_monitor()
         self.wait("the return", lambda: "has its earlier data again" in json.dumps(self.page("/api/v1/events")))
         self.wait("the next backup", lambda: len(self.names()) == 2 and foreign not in self.names())
-        self.assertEqual({each["rule"] for each in self.api("alerts")["alerts"]} & {"DataRolledBack", "DataLost", "BackupsMissing"}, set())
+        self.assertEqual({each["rule"] for each in self.api("alerts")["alerts"] if each["state"] != "resolved"} & {"DataRolledBack", "DataLost", "BackupsMissing"}, set())
         plan = self.backup("restore-plan", "--at=latest", "--distribution=systemd")
         self.assertEqual(plan.returncode, 0, plan.stderr)
         self.assertNotRegex(plan.stdout + plan.stderr, f"{foreign}|earlier restore")
@@ -499,6 +501,47 @@ class Encryption(BackupCase):
                 self.assertIn(says, done.stdout + done.stderr)
                 self.assertEqual(self.backup_json("list")["backups"][0]["verification"]["state"], "restored")
         self.assert_no_clear_text()
+
+    def test_earlier_files_are_encrypted_once_the_key_is_tested(self) -> None:
+        def alert() -> Dict[str, Any]:
+            return next((each for each in self.page("/api/v1/alerts").get("alerts", []) if each["rule"] == "BackupsUnencrypted"), {})
+
+        def plain_files() -> List[Path]:
+            return [*self.backups.glob("*.db"), *self.backups.glob("changes/*.log.gz")]
+
+        self.write_config(changes={"interval": "1s"})
+        self.start_monitor()
+        self.wait("a backup", lambda: list(self.backups.glob("*.db")))
+        self.cluster.ctl("put", "/secrets/b", "only in the change log")
+        self.cluster.ctl("del", "/secrets/b")
+        self.wait("the changes", lambda: list(self.backups.glob("changes/*-r4-2*")))
+        unverified = self.backup_json("now", "--no-verify")["name"]
+        self.cluster.ctl("put", "c", "1")
+        self.backup_json("now")
+        self.write_config(scratch_directory=str(self.folder / "scratch"), encryption={"enabled": True, "recipients": [self.recipient]})
+        self.monitor.signal(signal.SIGHUP)
+        self.wait("an encrypted backup", lambda: alert() and "backup now" not in alert()["next"]["command"])
+        command = alert()["next"]["command"]
+        self.assertIn("3 backups and", alert()["summary"])
+        doctor = subprocess.run([MONITOR, "doctor", f"--config={self.config}", f"--server=http://127.0.0.1:{self.port}"],
+                                capture_output=True, text=True, timeout=120)
+        self.assertRegex(doctor.stdout, r"warning +encryption .*3 backups.*\n.*backup verify", doctor.stderr)
+
+        before = plain_files()
+        script = f'etcd-monitor() {{ "{MONITOR}" "$@"; }}; {command}'
+        self.assertIn("Only the checksum", self.decrypt(self.key, script).stdout)
+        self.assertEqual((self.backup_json("encrypt")["state"], plain_files()), ("untested_key", before))
+        self.assertEqual(self.decrypt(self.key, script, AGE_KEY_FILE=str(self.key)).returncode, 0)
+        self.monitor.signal(signal.SIGHUP)  # instead of waiting for a minute
+        self.wait("the end of the alert", lambda: not plain_files() and alert().get("state") != "firing")
+        self.assert_no_clear_text()
+        self.assertNotIn("another monitor", self.monitor_log())
+        states = {each["name"]: each["verification"]["state"] for each in self.backup_json("list")["backups"]}
+        self.assertEqual((len(states), states[unverified]), (4, "restored"))
+        past = self.folder / "past.db"
+        done = self.backup("extract", "--rev=3", f"--file={past}", before=["env", f"AGE_KEY_FILE={self.key}"])
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertIn(b"only in the change log", past.read_bytes())
 
     def test_memory_does_not_depend_on_the_size(self) -> None:
         self.put_megabytes(150)

@@ -89,7 +89,7 @@ class BuiltInRules(unittest.TestCase):
     # what other parts of the monitor find.
     ELSEWHERE = {"DeadRule", "BackupFailing", "BenchmarkRegression", "ErrorBudget", "PrefixGrowth", "Anomaly",
                  "RepairBlocked", "RepairFailed", "RepairProposed", "ChangeLogStalled", "BackupsMissing",
-                 "BackupDiskLow", "BackupsShared", "BackupsUnverified", "ChangeLogShort", "NamespaceDeleted"}
+                 "BackupDiskLow", "BackupsShared", "BackupsUnencrypted", "BackupsUnverified", "ChangeLogShort", "NamespaceDeleted"}
 
     def test_pass(self) -> None:
         for file in self.FILES:

@@ -32,6 +32,12 @@ std::string record_file_of(const BackupRecord& record) {
   return record.name + std::string(kRecordEnding);
 }
 
+// The encrypted file of a plain backup, or the plain file of an encrypted one.
+std::string other_file_of(BackupRecord record) {
+  record.encryption = record.encryption ? std::nullopt : std::optional(Encryption());
+  return record.file_name();
+}
+
 std::string file_of(const SegmentName& name) {
   return fmt::format("{}/{}", kChangesFolder, to_string(name));
 }
@@ -320,15 +326,17 @@ Result<std::optional<StoredFile>> Archive::find(const std::string& name) {
 Result<void> Archive::add(const BackupRecord& record, const std::string& file) {
   using namespace std::chrono_literals;
   auto stored = wait(files_->put(record_file_of(record), to_json_text(record)));
-  if (stored)
-    stored =
-        wait(files_->put_file({.name = record.file_name(), .bytes = record.file_bytes()}, file));
+  if (stored) stored = add_file(record, file);
   if (stored) return stored;
   // The monitor kills a child that does not end within 1.5 s.
   const std::atomic<bool> never = false;
   run_interruptible(job_->loop(), discard_backup(*files_, record), never,
                     std::chrono::steady_clock::now() + (job_->check() ? 5s : 1s));
   return stored;
+}
+
+Result<void> Archive::add_file(const BackupRecord& record, const std::string& file) {
+  return wait(files_->put_file({.name = record.file_name(), .bytes = record.file_bytes()}, file));
 }
 
 Result<void> Archive::update(const BackupRecord& record) {
@@ -340,7 +348,7 @@ Result<void> Archive::update(const BackupRecord& record) {
   return wait(files_->put(record_file_of(record), to_json_text(record)));
 }
 
-Result<void> Archive::remove(const BackupRecord& record) {
+Result<void> Archive::require_unchanged(const BackupRecord& record) {
   ETCDMON_TRY(const auto file, find(record.file_name()));
   if (file && file->bytes != record.file_bytes()) {
     return Error{
@@ -348,7 +356,42 @@ Result<void> Archive::remove(const BackupRecord& record) {
         fmt::format("{}/{} was changed by another program, so it is kept", location(), file->name),
         Cause::kLocal};
   }
+  return {};
+}
+
+Result<void> Archive::remove(const BackupRecord& record) {
+  if (auto same = require_unchanged(record); !same) return same;
+  if (record.is_being_encrypted) {
+    if (auto removed = wait(files_->remove({other_file_of(record)})); !removed) return removed;
+  }
   return wait(files_->remove({record.file_name(), record_file_of(record)}));
+}
+
+Result<BackupRecord> Archive::begin_encryption(BackupRecord plain) {
+  if (const auto same = require_unchanged(plain); !same) return same.error();
+  const auto target = other_file_of(plain);
+  if (std::exchange(plain.is_being_encrypted, true)) {
+    // Not every service can list uploads, and one that is left only takes room.
+    static_cast<void>(wait(files_->abort_upload(target)));
+    return plain;
+  }
+  ETCDMON_TRY(const auto existing, find(target));
+  if (existing) {
+    return Error{ErrorCode::kFailedPrecondition,
+                 fmt::format("{}/{} exists already, and was written by another program; move it "
+                             "elsewhere",
+                             location(), target),
+                 Cause::kLocal};
+  }
+  if (const auto saved = update(plain); !saved) return saved.error();
+  return plain;
+}
+
+Result<void> Archive::finish_encryption(BackupRecord encrypted) {
+  auto done = update(encrypted);
+  if (done) done = wait(files_->remove({other_file_of(encrypted)}));
+  encrypted.is_being_encrypted = false;
+  return done ? update(encrypted) : done;
 }
 
 Result<void> Archive::remove_leftovers(WallTime now) {
@@ -367,16 +410,24 @@ Result<void> Archive::remove_leftovers(WallTime now) {
   return {};
 }
 
+Result<std::string> Archive::fetch_stored(const BackupRecord& record,
+                                          const std::string& directory) {
+  if (!is_local()) {
+    if (const auto granted = job_->grant_space(directory, record.file_bytes(), record.bytes);
+        !granted)
+      return granted.error();
+  }
+  return wait(
+      files_->get_file({.name = record.file_name(), .bytes = record.file_bytes()}, directory));
+}
+
 Result<std::string> Archive::fetch(const BackupRecord& record, const std::string& directory) {
-  const auto written = (is_local() ? 0 : record.file_bytes()) +
-                       (record.compression && !record.encryption ? record.bytes : 0);
-  if (written > 0) {
+  if (record.compression && !record.encryption) {
+    const auto written = (is_local() ? 0 : record.file_bytes()) + record.bytes;
     if (const auto granted = job_->grant_space(directory, written, record.bytes); !granted)
       return granted.error();
   }
-  ETCDMON_TRY(auto file,
-              wait(files_->get_file({.name = record.file_name(), .bytes = record.file_bytes()},
-                                    directory)));
+  ETCDMON_TRY(auto file, fetch_stored(record, directory));
   if (!record.compression || record.encryption) return file;
   auto path = (std::filesystem::path(directory) / record.name).string();
   const auto unpacked = wait(decompress_file(record, file, path));

@@ -84,11 +84,20 @@ class Archive {
   Result<void> update(const BackupRecord& record);
   /// Errors: also kFailedPrecondition: another program has replaced the file.
   Result<void> remove(const BackupRecord& record);
+  /// Records that a plain backup is about to get an encrypted file, and returns that record.
+  /// Errors: also kFailedPrecondition: another program has written one of the two files.
+  Result<BackupRecord> begin_encryption(BackupRecord plain);
+  /// Stores `file` like add(), but leaves the stored record as it is.
+  Result<void> add_file(const BackupRecord& record, const std::string& file);
+  /// Switches the stored record to the encrypted file, and then deletes the plain one.
+  Result<void> finish_encryption(BackupRecord encrypted);
   /// Deletes what killed processes have uploaded. What may still be in use stays.
   Result<void> remove_leftovers(WallTime now);
   /// The path of the snapshot, in `directory` if it must be downloaded or decompressed. An
   /// encrypted backup is returned as it is stored. Errors: also kDataLoss; those of grant_space().
   Result<std::string> fetch(const BackupRecord& record, const std::string& directory);
+  /// The same, but a compressed backup is returned as it is stored too.
+  Result<std::string> fetch_stored(const BackupRecord& record, const std::string& directory);
   /// For fetch(). `parent` empty: the usual place.
   Result<launcher::ScratchDir> make_fetch_scratch(std::string parent = {}) const;
   /// A shell command that downloads, decrypts and decompresses the snapshot to `path`; empty: it is
@@ -109,6 +118,8 @@ class Archive {
   }
 
  private:
+  /// Errors: kFailedPrecondition: another program has replaced the file of `record`.
+  Result<void> require_unchanged(const BackupRecord& record);
   Catalogue catalogue_of(StoredFiles files, const std::string& backup);
   void warn_about_writer(const Catalogue& catalogue) const;
   void explain_timeout(Error& error) const;

@@ -99,6 +99,7 @@ struct BackupRecordFormat {
     field("recipients", encryption.recipients);
     field("bytes", encryption.bytes);
     field("sha256", encryption.sha256);
+    field.sparse("decrypted_at", encryption.decrypted_at, stored::kRfc3339);
   }
 
   static void fields(Uptime& uptime, auto& field) {
@@ -152,6 +153,7 @@ struct BackupRecordFormat {
     field.sparse("loss_after", record.loss_after);
     field.sparse("corrected_time", record.corrected_time, stored::kRfc3339);
     field.only_if(!record.uptime.boot.empty(), "uptime", record.uptime);
+    field.sparse("being_encrypted", record.is_being_encrypted);
     field.sparse("encryption", record.encryption);
   }
 };

@@ -89,6 +89,7 @@ struct Encryption {
   std::vector<std::string> recipients{};  ///< the public keys that it is encrypted for
   std::uint64_t bytes = 0;
   std::string sha256{};
+  std::optional<WallTime> decrypted_at{};  ///< by `backup verify`, which had a secret key
 
   bool operator==(const Encryption&) const = default;
 };
@@ -147,6 +148,8 @@ struct BackupRecord {
   bool is_hash_confirmed = false;
   /// Nothing showed that its cluster had been restored from a snapshot. False also if unknown.
   bool began_empty = false;
+  /// The plain and the encrypted file may both exist, and both belong to this backup.
+  bool is_being_encrypted = false;
 
   /// What the name of the stored file has after `name`: "", ".gz", ".zst", ".age", ".gz.age", ….
   std::string file_suffix() const;
@@ -154,6 +157,7 @@ struct BackupRecord {
   std::string file_name() const { return name + file_suffix(); }
   std::uint64_t file_bytes() const;
   const std::string& file_sha256() const;
+  bool has_plain_file() const { return !encryption || is_being_encrypted; }
   /// Orders backups as they were made.
   WallTime order_time() const { return corrected_time.value_or(taken_at); }
   bool follows_deletion() const { return reason != Reason::kNone && !is_extra(); }

@@ -24,10 +24,27 @@ WallTime next_backup(const ScheduleState& state, Duration interval, WallTime now
 }
 
 bool lacks_recipient(const BackupRecord& backup, const EncryptionSettings& encryption) {
-  return encryption.enabled && backup.encryption &&
+  if (!encryption.enabled) return false;
+  return !backup.encryption ||
          std::ranges::any_of(encryption.recipients, [&backup](const std::string& recipient) {
            return std::ranges::count(backup.encryption->recipients, recipient) == 0;
          });
+}
+
+const BackupRecord* newest_scheduled(const std::vector<BackupRecord>& backups) {
+  const auto found = std::ranges::find(backups, Reason::kNone, &BackupRecord::reason);
+  return found == backups.end() ? nullptr : &*found;
+}
+
+std::set<std::string> due_verifications(const std::vector<BackupRecord>& backups) {
+  std::set<std::string> pending;
+  const auto* const newest = newest_scheduled(backups);
+  for (const auto& backup : backups) {
+    if ((&backup == newest || backup.reason != Reason::kNone) &&
+        backup.verification.state == Verification::State::kPending)
+      pending.insert(backup.name);
+  }
+  return pending;
 }
 
 std::optional<DueBackup> due_backup(const ScheduleState& state, Duration interval,

@@ -33,8 +33,13 @@ Failures failures_in_a_row(const ScheduleState& state, const std::vector<BackupR
 WallTime next_backup(const ScheduleState& state, Duration interval, WallTime now);
 
 /// Whether a key of `encryption` cannot decrypt `backup`. The changes after that backup are then of
-/// no use to someone who has only that key.
+/// no use to someone who has only that key. Also if it is not encrypted: it cannot test the key.
 bool lacks_recipient(const BackupRecord& backup, const EncryptionSettings& encryption);
+
+/// Or requested by a user. Other backups must not postpone the schedule. Null: there is none.
+const BackupRecord* newest_scheduled(const std::vector<BackupRecord>& backups);
+/// Of the pending backups, the newest scheduled one and all that have a reason.
+std::set<std::string> due_verifications(const std::vector<BackupRecord>& backups);
 
 struct DueBackup {
   WallTime at{};

@@ -136,7 +136,7 @@ TEST(Schedule, OnlyAKeyThatCannotDecryptTheBackupIsNew) {
   EXPECT_FALSE(lacks_recipient(encrypted, {.enabled = true, .recipients = {"spare"}}));
   EXPECT_TRUE(lacks_recipient(encrypted, {.enabled = true, .recipients = {"spare", "new"}}));
   EXPECT_FALSE(lacks_recipient(encrypted, {}));
-  EXPECT_FALSE(lacks_recipient({}, {.enabled = true, .recipients = {"new"}}));
+  EXPECT_TRUE(lacks_recipient({}, {.enabled = true, .recipients = {"new"}}));
 }
 
 }  // namespace

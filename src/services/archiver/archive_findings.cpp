@@ -87,6 +87,20 @@ std::vector<alert::Finding> find_unverified(const backup::BackupsPage& page,
   return {finding};
 }
 
+std::vector<alert::Finding> find_failures(const std::string& cluster,
+                                          const backup::Failures& failures, bool lacks_base) {
+  if (failures.count <= 0) return {};
+  alert::Finding finding;
+  finding.summary = printable_line(
+      failures.count == 1 ? fmt::format("The last backup of {} failed: {}.", cluster, failures.why)
+                          : fmt::format("The last {} backups of {} failed: {}.", failures.count,
+                                        cluster, failures.why));
+  if (lacks_base) finding.summary += " Until one succeeds, new changes cannot be restored.";
+  finding.value = failures.count;
+  finding.stays_pending = failures.count == 1;
+  return {finding};
+}
+
 std::vector<alert::Finding> find_short_log(const backup::BackupsPage& page) {
   const auto& log = page.changes;
   const auto shortfall = shortfall_of(log);

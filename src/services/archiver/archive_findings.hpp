@@ -7,6 +7,7 @@
 
 #include "alert/rule_input.hpp"
 #include "backup/page.hpp"
+#include "backup/schedule.hpp"
 
 namespace etcdmon::archiver {
 
@@ -18,6 +19,9 @@ std::vector<alert::Finding> find_low_disk(const backup::BackupsPage& page,
 /// needs. A test that fails for another reason counts for BackupFailing.
 std::vector<alert::Finding> find_unverified(const backup::BackupsPage& page,
                                             const backup::VerifySettings& settings);
+/// For the rule BackupFailing. `lacks_base`: the change log is waiting for a backup.
+std::vector<alert::Finding> find_failures(const std::string& cluster,
+                                          const backup::Failures& failures, bool lacks_base);
 /// For the rule ChangeLogShort.
 std::vector<alert::Finding> find_short_log(const backup::BackupsPage& page);
 /// For the rule BackupsShared. A cluster that has not written there for a day no longer counts.

@@ -36,6 +36,15 @@ Task<std::string> read_output(async::Subprocess& child, async::Subprocess::Outpu
 
 }  // namespace
 
+Duration time_limit_of(std::string_view subcommand, const backup::BackupSettings& settings) {
+  // The child applies `backup.timeout` itself, to each step: an encrypted backup is received,
+  // verified, encrypted and stored.
+  const bool encrypts =
+      settings.encryption.enabled && (subcommand == "now" || subcommand == "encrypt");
+  const Duration extra = std::chrono::minutes(subcommand == "encrypt" ? 2 : 1);
+  return (encrypts ? 4 : 1) * Duration(settings.timeout) + extra;
+}
+
 std::string without_prefixes(std::string line, const std::string& cluster) {
   for (const auto& prefix : {std::string("etcd-monitor backup: "), cluster + ": "})
     if (line.starts_with(prefix)) line.erase(0, prefix.size());

@@ -23,6 +23,9 @@ inline constexpr std::string_view kListingFailed = "reading the backups: ";
 Result<std::shared_ptr<async::Subprocess>> start_backup_command(Executor executor,
                                                                 std::vector<std::string> arguments);
 
+/// After this time, the monitor ends a child that runs `subcommand`.
+Duration time_limit_of(std::string_view subcommand, const backup::BackupSettings& settings);
+
 /// "etcd-monitor backup: prod: the disk is full" becomes "the disk is full".
 std::string without_prefixes(std::string line, const std::string& cluster);
 

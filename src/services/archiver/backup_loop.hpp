@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "archiver/capture_process.hpp"
+#include "archiver/encryption_progress.hpp"
 #include "archiver/host.hpp"
 #include "archiver/inventory.hpp"
 #include "async/event.hpp"
@@ -29,10 +30,10 @@
 
 namespace etcdmon::archiver {
 
-/// Runs `etcd-monitor backup list`, `now` and `verify` as child processes, so that neither a large
-/// snapshot nor a faulty disk can disturb the monitor. At most two run at a time, plus one that
-/// saves a deletion. Each receives its configuration, with the secrets, on standard input. Each
-/// cluster also has a CaptureProcess.
+/// Runs `etcd-monitor backup list`, `now`, `verify` and `encrypt` as child processes, so that
+/// neither a large snapshot nor a faulty disk can disturb the monitor. At most two run at a time,
+/// plus one that saves a deletion. Each receives its configuration, with the secrets, on standard
+/// input. Each cluster also has a CaptureProcess.
 ///
 /// Threads:  the loop only.
 /// Lifetime: stop() must have completed before destruction; the references outlive it.
@@ -82,6 +83,8 @@ class BackupLoop : public interfaces::BackupService {
     backup::BackupsPage page{};
     backup::ScheduleState schedule{};
     Inventory inventory{};
+    EncryptionProgress encryption{};
+    bool is_encrypting = false;
     mutable std::vector<backup::CoveredTime> stretches{};  ///< state() returns a view of them
     bool may_have_fewer = false;       ///< backups than in the last listing, as after retention
     std::set<std::string> verified{};  ///< pending backups whose verification was tried
@@ -112,10 +115,11 @@ class BackupLoop : public interfaces::BackupService {
   void update_schedule(Cluster& cluster) const;
   void take_inventory(const std::string& name, Cluster& cluster);
   Task<> make_backup(std::string name, backup::Reason reason = backup::Reason::kNone);
-  /// The newest scheduled backup, and all others that have a reason.
   Task<> verify_new(std::string name);
   /// Verifies an older backup again, if that is due.
   Task<> repeat_verification(std::string name);
+  /// Reports the files from before encryption was on, and encrypts some of them if that is due.
+  Task<> encrypt_earlier(std::string name);
   Task<Output> run(std::string name, std::string subcommand, std::string argument = {});
   void note_failure(const std::string& name, Cluster& cluster, const std::string& why);
   void forget_failures(const std::string& name, Cluster& cluster);

@@ -408,6 +408,9 @@ const std::vector<StepCase> kSteps = {
     {"BackupsShared", "", as_it_is,
      "Give one of the clusters another name, directory or prefix. If the endpoints only led to "
      "another cluster for a while, delete its files.\n$ \n()"},
+    {"BackupsUnencrypted", "", as_it_is,
+     "Fix the cause named in the alert. The monitor retries every hour, and after a reload.\n$ "
+     "\n()"},
     {"BackupsUnverified", "", as_it_is,
      "Install etcd and its tools, in the cluster's minor version, in the monitor's PATH or in "
      "`backup.verify.etcd_dir`. Then take a backup.\n"

@@ -87,6 +87,16 @@ std::vector<Rule> backup_rules() {
        .next =
            without_command("Give one of the clusters another name, directory or prefix. If the "
                            "endpoints only led to another cluster for a while, delete its files.")},
+      {.name = kBackupsUnencrypted,
+       .help = "Encryption is on, but earlier backups or changes are still readable.",
+       .tuning = after(0s, 10s),
+       .meaning = {.headline = "Earlier backups are not encrypted.",
+                   .past = {"Earlier backups were not encrypted."}},
+       .ended = {Condition::kNone,
+                 "No backups of {cluster} are waiting to be encrypted any more. They waited for "
+                 "{duration}."},
+       .next = without_command("Fix the cause named in the alert. The monitor retries every hour, "
+                               "and after a reload.")},
       {.name = kBackupsUnverified,
        .help = "The monitor cannot test its backups with a restore.",
        .tuning = after(10min, 10s),

@@ -11,6 +11,7 @@ inline constexpr std::string_view kBackupDiskLow = "BackupDiskLow";
 inline constexpr std::string_view kBackupFailing = "BackupFailing";
 inline constexpr std::string_view kBackupsMissing = "BackupsMissing";
 inline constexpr std::string_view kBackupsShared = "BackupsShared";
+inline constexpr std::string_view kBackupsUnencrypted = "BackupsUnencrypted";
 inline constexpr std::string_view kBackupsUnverified = "BackupsUnverified";
 inline constexpr std::string_view kChangeLogShort = "ChangeLogShort";
 inline constexpr std::string_view kChangeLogStalled = "ChangeLogStalled";

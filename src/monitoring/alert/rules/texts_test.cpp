@@ -127,6 +127,10 @@ const std::vector<TextCase> kTextCases = {
      [](Scene& s) { s.reported["BackupsShared"] = {{.summary = "Two clusters are named prod."}}; },
      [](Scene& s) { s.reported.clear(); }, "Two clusters are named prod.",
      "No other cluster writes to the backups of prod any more. The folder was shared for 30 min."},
+    {"BackupsUnencrypted",
+     [](Scene& s) { s.reported["BackupsUnencrypted"] = {{.summary = "Files of prod are plain."}}; },
+     [](Scene& s) { s.reported.clear(); }, "Files of prod are plain.",
+     "No backups of prod are waiting to be encrypted any more. They waited for 30 min."},
     {"BackupsUnverified",
      [](Scene& s) {
        s.reported["BackupsUnverified"] = {{.summary = "The backups of prod cannot be verified."}};

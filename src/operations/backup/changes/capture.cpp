@@ -245,7 +245,11 @@ void Capture::notice_other_writer(const std::vector<StoredSegment>& listed) {
       *stored_.listed_at - 2 * options_.job.settings.changes.interval - kLongestSilence;
   std::vector<StoredSegment> theirs;
   for (const auto& each : listed) {
+    // The monitor may have encrypted one of this capture's earlier segments.
+    auto plain = each.name;
+    plain.is_encrypted = false;
     if (each.name.chain.cluster == cluster_id() && each.name.until > recent &&
+        !std::ranges::binary_search(known, plain, {}, &StoredSegment::name) &&
         !std::ranges::binary_search(known, each.name, {}, &StoredSegment::name))
       theirs.push_back(each);
   }

@@ -20,21 +20,6 @@ namespace etcdmon::backup {
 
 namespace {
 
-// Waits while another process backs up the same cluster.
-Result<WorkDirectory> claim_work_directory(const Job& job, const std::string& path) {
-  using namespace std::chrono_literals;
-  // `backup list` uses it for some milliseconds.
-  const auto report_at = std::chrono::steady_clock::now() + 1s;
-  for (bool reported = false; job.check();) {
-    ETCDMON_TRY(auto claimed, WorkDirectory::claim(path));
-    if (claimed) return *std::move(claimed);
-    if (std::chrono::steady_clock::now() > report_at && !std::exchange(reported, true))
-      job.warn("waiting for another backup of this cluster to finish");
-    std::this_thread::sleep_for(100ms);
-  }
-  return Error{ErrorCode::kAborted, "another process is still taking a backup"};
-}
-
 // Before `file` is written from `source`, which is at least about as large.
 Result<void> grant_copy(Job& job, const std::string& source, const std::string& file,
                         const BackupRecord& record) {
@@ -212,6 +197,20 @@ Result<MadeBackup> make_and_store(Archive& archive, const BackupOrder& order,
 }
 
 }  // namespace
+
+Result<WorkDirectory> claim_work_directory(const Job& job, const std::string& path) {
+  using namespace std::chrono_literals;
+  // `backup list` uses it for some milliseconds.
+  const auto report_at = std::chrono::steady_clock::now() + 1s;
+  for (bool reported = false; job.check();) {
+    ETCDMON_TRY(auto claimed, WorkDirectory::claim(path));
+    if (claimed) return *std::move(claimed);
+    if (std::chrono::steady_clock::now() > report_at && !std::exchange(reported, true))
+      job.warn("waiting for another backup of this cluster to finish");
+    std::this_thread::sleep_for(100ms);
+  }
+  return Error{ErrorCode::kAborted, "another process is still taking a backup"};
+}
 
 Result<MadeBackup> make_backup(Archive& archive, const BackupOrder& order) {
   std::vector<std::string> expired;

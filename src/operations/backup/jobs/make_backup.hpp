@@ -8,6 +8,7 @@
 #include "backup/archive.hpp"
 #include "backup/jobs/member_access.hpp"
 #include "backup/jobs/upkeep.hpp"
+#include "backup/work_directory.hpp"
 
 namespace etcdmon::backup {
 
@@ -26,6 +27,10 @@ struct MadeBackup {
   Deletion deletion{};
   bool is_first = false;  ///< the folder had no backup
 };
+
+/// Waits while another process backs up the same cluster.
+/// Errors: kAborted: the job has ended first; those of WorkDirectory::claim().
+Result<WorkDirectory> claim_work_directory(const Job& job, const std::string& path);
 
 /// Receives, compresses, verifies, encrypts and stores a snapshot. After an error, nothing is
 /// stored. Errors: kResourceExhausted: not enough disk space; kDataLoss: the snapshot arrived

@@ -38,6 +38,7 @@ struct Subject {
   std::string file{};                      // empty: it is fetched from the archive
   std::string scratch{};                   // for restored data, unless `scratch_directory` is set
   std::optional<DatabaseFile> contents{};  // of `file`, if the caller has just read it
+  bool* is_decrypted = nullptr;            // is set if the user's key has decrypted the backup
 };
 
 ChangeProof prove_change_log(Archive& archive, const BackupRecord& record,
@@ -107,6 +108,7 @@ Result<Verification> verify_encrypted(Job& job, Subject subject, const etcd::Cre
   subject.scratch = scratch->path().string();
   const auto file = decrypt_and_unpack(job, subject, subject.scratch);
   if (file) {
+    if (subject.is_decrypted != nullptr) *subject.is_decrypted = true;
     subject.file = *file;
     return restore_in_test(job, subject, login);
   }
@@ -170,11 +172,14 @@ Result<Verification> verify_subject(Job& job, Subject subject, const etcd::Crede
   return result;
 }
 
-Result<VerifiedBackup> verify_and_record(Job& job, const Subject& subject,
+Result<VerifiedBackup> verify_and_record(Job& job, Subject subject,
                                          const etcd::Credentials& login) {
   VerifiedBackup verified{.record = subject.record, .is_checksum_only = lacks_key(subject.record)};
+  bool is_decrypted = false;
+  subject.is_decrypted = &is_decrypted;
   ETCDMON_TRY(verified.result, verify_subject(job, subject, login));
   auto& record = verified.record;
+  if (is_decrypted) record.encryption->decrypted_at = verified.result.at;
   if (keeps_earlier_result(record, verified.result)) {
     job.warn(fmt::format("{} {} an earlier test restore, but could not be verified again: {}",
                          record.name, record.is_good() ? "passed" : "failed", verified.result.why));

@@ -6,6 +6,7 @@
 #include "base/moment.hpp"
 #include "base/time_text.hpp"
 #include "cli/cluster/backup/backup.hpp"
+#include "cli/cluster/backup/encrypt.hpp"
 #include "cli/cluster/backup/monitor_page.hpp"
 #include "cli/cluster/backup/stored_clusters.hpp"
 #include "cli/commands.hpp"
@@ -412,6 +413,12 @@ Command backup_command() {
            .about = "Stores all changes of a cluster beside its backups, and prints its state "
                     "as lines of JSON.\nThe monitor runs this command. SIGHUP stores the "
                     "received changes now; SIGTERM stores them and exits."},
+          {.name = "encrypt",
+           .summary = "encrypt the files from before encryption was on; the monitor runs this",
+           .action = on_backups<encrypt_backups>,
+           .about = "Encrypts earlier backups and changes for about a minute, and prints those "
+                    "that remain as JSON.\nThe monitor runs this command. It does not change "
+                    "anything until `verify` has decrypted a backup with a configured key."},
           {"verify", "[BACKUP]",
            "start a temporary etcd from a backup, and compare the revision, keys and hash",
            on_backups<verify_backups>},

@@ -230,7 +230,15 @@ class Examination {
     for (const auto& name : *clusters) {
       const bool can_tell = setup_.backups == "off" || std::ranges::count(permitted, name) > 0;
       report("backups", name, can_tell ? check_backups(name) : unknown("Not checked."));
+      if (setup_.backups != "off") check_encryption(name);
     }
+  }
+
+  void check_encryption(const std::string& cluster) {
+    const auto alerts =
+        client().get<openapi::Alerts>(with_parameter("/api/v1/alerts", "cluster", cluster));
+    auto finding = alerts ? judge_encryption(*alerts) : not_answered(alerts.error());
+    if (finding) report("encryption", cluster, *std::move(finding));
   }
 
   Finding check_members(const std::string& cluster) const {

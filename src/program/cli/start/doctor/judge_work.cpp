@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "alert/rules/reported.hpp"
 #include "backup/recent_backup.hpp"
 #include "backup/record.hpp"
 #include "base/connection_fix.hpp"
@@ -298,6 +299,17 @@ Finding judge_backups(const openapi::Backups& page, const openapi::Setup& setup,
     return failed(summary, fix_for_backups(why));
   }
   return passed(fmt::format("{} is verified: it was restored as a test.", newest->name));
+}
+
+std::optional<Finding> judge_encryption(const openapi::Alerts& alerts) {
+  for (const auto& each : alerts.alerts) {
+    if (each.rule != alert::kBackupsUnencrypted || each.state == "resolved") continue;
+    const auto& next = each.next;
+    return warning(
+        fmt::format("{} {}", each.summary, each.detail),
+        next.command.empty() ? next.text : fmt::format("{} Command: {}", next.text, next.command));
+  }
+  return std::nullopt;
 }
 
 }  // namespace etcdmon::cli::doctor

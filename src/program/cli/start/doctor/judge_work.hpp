@@ -40,4 +40,7 @@ Finding judge_watched_backups(const openapi::Backups& page, const openapi::Rules
 Finding judge_backups(const openapi::Backups& page, const openapi::Setup& setup,
                       WallTime started_at);
 
+/// nullopt: `alerts`, of one cluster, do not report files from before encryption was turned on.
+std::optional<Finding> judge_encryption(const openapi::Alerts& alerts);
+
 }  // namespace etcdmon::cli::doctor
