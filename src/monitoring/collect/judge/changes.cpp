@@ -240,6 +240,7 @@ void find_unseen_rollback(const CheckContext& context, const DataPosition& now) 
       is_own_restore(context) ? kOwnRestore
                               : "New writes have reused its revisions. Clients that watch or cache "
                                 "keys do not notice it."};
+  if (!is_proven && context.memory.identity.is_stranger()) cluster.rolled_back->detail = kStranger;
   if (is_proven) cluster.rolled_back->revision_before = static_cast<double>(cluster.lost_revision);
 }
 
