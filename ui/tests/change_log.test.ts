@@ -27,8 +27,8 @@ test("the commands have the chosen time and key, and a time in a gap is flagged"
   const time = await choose(1);
   const flags = "--config=/etc/etcd-monitor/config.yaml";
   expect(await form.locator("code").allInnerTexts()).toEqual([
-    `etcd-monitor ctl ${flags} --cluster-name=prod-eu get --at=${time} '/a b/$&'`,
-    `etcd-monitor ctl ${flags} --cluster-name=prod-eu revert --to=${time} '/a b/$&'`,
+    `etcd-monitor ctl ${flags} --cluster=prod-eu get --at=${time} '/a b/$&'`,
+    `etcd-monitor ctl ${flags} --cluster=prod-eu revert --to=${time} '/a b/$&'`,
     `etcd-monitor backup restore-plan --at=${time} --scripts=restore-prod-eu ${flags} --cluster=prod-eu`,
   ]);
   await choose(4);

@@ -732,11 +732,11 @@ function deletions(each) {
     summary: `The namespace ${name} was deleted from ${each.name}.`,
     backup: `${each.name}-3h.db`,
     recovery: `The deleted values are saved in backup ${each.name}-3h.db.`,
-    command: `etcd-monitor ctl --cluster-name=${each.name} undelete namespace/${name} --deletion=${48_210_000 - index}`,
+    command: `etcd-monitor ctl --cluster=${each.name} undelete namespace/${name} --deletion=${48_210_000 - index}`,
   });
   return {
     cluster: each.name,
-    search_command: `etcd-monitor ctl --cluster-name=${each.name} deletions`,
+    search_command: `etcd-monitor ctl --cluster=${each.name} deletions`,
     deletions: each.name === "prod-eu" ? ["shop", "ci-1", "ci-2", "ci-3"].map(of) : [],
   };
 }
@@ -781,8 +781,8 @@ function changeLog(each) {
 function pointInTimeCommands({ name }) {
   const config = "--config=/etc/etcd-monitor/config.yaml";
   return {
-    get: `etcd-monitor ctl ${config} --cluster-name=${name} get --at=TIME KEY`,
-    revert: `etcd-monitor ctl ${config} --cluster-name=${name} revert --to=TIME PREFIX`,
+    get: `etcd-monitor ctl ${config} --cluster=${name} get --at=TIME KEY`,
+    revert: `etcd-monitor ctl ${config} --cluster=${name} revert --to=TIME PREFIX`,
     restore: `etcd-monitor backup restore-plan --at=TIME --scripts=restore-${name} ${config} --cluster=${name}`,
   };
 }

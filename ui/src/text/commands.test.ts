@@ -80,7 +80,7 @@ test.each([
   ["member remove m3", "member remove --cluster=prod m3"],
   ["check upgrade --to=3.6", "check upgrade --cluster=prod --to=3.6"],
   ["explain | head", "explain --cluster=prod | head"],
-  ["ctl endpoint status --cluster", "ctl --cluster-name=prod endpoint status --cluster"],
+  ["ctl endpoint status --cluster", "ctl --cluster=prod endpoint status --cluster"],
   ["ctl --endpoints=m1:2379 du", null],
   ["repair list --cluster=test", null],
   ["backup now --config=/etc/etcd-monitor/config.yaml", null],

@@ -80,7 +80,7 @@ export function commandsOf(block: string): ShellLine[] {
   });
 }
 
-// The commands that take --cluster, with their subcommand. `ctl` calls the flag --cluster-name.
+// The commands that take --cluster, with their subcommand.
 const FOR_CLUSTER = new RegExp(
   `^etcd-monitor (?:${[
     "alerts (?:list|history)",
@@ -99,12 +99,12 @@ const FOR_CLUSTER = new RegExp(
   ].join("|")})(?= |$)`,
 );
 const HAS_TARGET = / --(?:config=|cluster=|cluster-name|endpoints|discovery-srv)/;
+// With one of these values, `ctl` takes --cluster for etcdctl's switch.
+const GO_BOOLEAN = /^(?:[01tfTF]|true|True|TRUE|false|False|FALSE)$/;
 
 /** A command of etcd-monitor, so that it works on this cluster. Any other text is unchanged. */
 export function forCluster(command: string, cluster: string | null | undefined): string {
   if (!cluster || HAS_TARGET.test(command)) return command;
-  return command.replace(
-    FOR_CLUSTER,
-    (words) => `${words} --${words.endsWith(" ctl") ? "cluster-name" : "cluster"}=${quoted(cluster)}`,
-  );
+  const flag = (words: string) => (words.endsWith(" ctl") && GO_BOOLEAN.test(cluster) ? "cluster-name" : "cluster");
+  return command.replace(FOR_CLUSTER, (words) => `${words} --${flag(words)}=${quoted(cluster)}`);
 }

@@ -8,6 +8,7 @@
 #include <re2/re2.h>
 
 #include "alert/advice/command.hpp"
+#include "base/cluster_flag.hpp"
 
 namespace etcdmon::alert {
 
@@ -81,7 +82,8 @@ Invocation invocation_for(const EtcdAccess& access, const OwnCommand& own) {
                               found.flags == " --config=" + all.config_file;
   if (is_name_enough) found.flags.clear();
   if (is_name_enough || found.needs_name || !all.has_one_cluster)
-    found.flags += (is_ctl ? " --cluster-name=" : " --cluster=") + shell_word(access.cluster);
+    found.flags +=
+        is_ctl ? ctl_cluster_flag(access.cluster) : " --cluster=" + shell_word(access.cluster);
   if (names_members) {
     found.flags = without_flag(without_flag(found.flags, " --endpoints="), " --discovery-srv=") +
                   own.endpoints;

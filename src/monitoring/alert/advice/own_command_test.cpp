@@ -52,7 +52,7 @@ TEST(RunbookCommands, StayOnOneLineAndInTheirPlace) {
   access.root_user = "root";
   access.has_root_login = false;
   const std::pair<const char*, const char*> table[] = {
-      {"`etcd-monitor ctl --cluster-name=$CLUSTER du`, then",
+      {"`etcd-monitor ctl --cluster=$CLUSTER du`, then",
        "`etcd-monitor ctl --config=/c --user=root du`, then"},
       {"etcd-monitor ctl --cluster-name=$CLUSTER alarm list | wc  # why",
        "etcd-monitor ctl --config=/c alarm list | wc  # why"},

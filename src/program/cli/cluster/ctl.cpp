@@ -24,8 +24,9 @@ constexpr std::string_view kCtlClusterHelp =
     "\nTo use a cluster from etcd-monitor's configuration, with its endpoints, TLS files and "
     "credentials:\n\n"
     "      --config file        the configuration file (ETCD_MONITOR_CONFIG, or ./config.yaml)\n"
-    "      --cluster-name text  the cluster, if the file has several; an unknown name is looked\n"
-    "                           up in /etc/etcd-monitor/config.yaml\n"
+    "      --cluster=name       the cluster, if the file has several; an unknown name is looked\n"
+    "                           up in /etc/etcd-monitor/config.yaml. Without a name, it is\n"
+    "                           etcdctl's flag for all members\n"
     "      --password-file file the monitor's flag of this name\n"
     "\nTo read the backups of a monitor that has no configuration file:\n\n"
     "      --backup-directory dir  the monitor's flag of this name\n";
@@ -59,7 +60,7 @@ Result<Exit> run_ctl(const Options& options) {
     if (!lacks_default) fmt::print(stderr, "Warning: {}\n", ignored.warning());
   };
   const int code = ctl::run_command_line(call.arguments, variables, session, *monitor, warn);
-  // Without --cluster-name: if the file has several clusters, the user must choose.
+  // Without --cluster: if the file has several clusters, the user must choose.
   if (code != 0 && lacks_default) {
     const auto command = ctl_command_line(ignored.flag, call.arguments);
     fmt::print(stderr, "Nothing is listening on {}. To use the cluster in {}, {}\n",

@@ -11,8 +11,10 @@
 #include "backup/changes/capture_directory.hpp"
 #include "backup/database_file.hpp"
 #include "backup/encryption.hpp"
+#include "base/cluster_flag.hpp"
 #include "base/disk_space.hpp"
 #include "base/file_error.hpp"
+#include "base/path_word.hpp"
 #include "base/shell_word.hpp"
 #include "base/units.hpp"
 #include "cli/cluster/backup/backup.hpp"
@@ -45,7 +47,7 @@ struct BackupLookup {
   Result<std::vector<std::string>> stored_clusters_in(const app::Loaded& loaded) const {
     if (cluster.empty() && lacks_cluster_name(loaded)) {
       ETCDMON_TRY(const auto stored, list_stored_clusters(loaded.settings));
-      ETCDMON_TRY(cluster, choose_stored_cluster(stored, "--cluster-name"));
+      ETCDMON_TRY(cluster, choose_stored_cluster(stored, "--cluster"));
     }
     return clusters_in(loaded.settings);
   }
@@ -245,10 +247,12 @@ class ConfiguredMonitor final : public recovery::MonitorData {
         configured_flags_(call.configured_flags),
         is_other_cluster_(is_other_cluster) {
     for (const auto& [flag, value] : call.monitor_flags) {
-      flags_ += fmt::format(" {}={}", flag, shell_word(value));
       if (flag == "--cluster-name") {
+        flags_ += ctl_cluster_flag(value);
         lookup_.cluster = value;
       } else {
+        flags_ +=
+            fmt::format(" {}={}", flag, flag == "--user" ? shell_word(value) : path_word(value));
         lookup_.load.arguments.push_back(fmt::format("{}={}", flag, value));
       }
     }
@@ -281,7 +285,7 @@ class ConfiguredMonitor final : public recovery::MonitorData {
       return std::nullopt;
     ETCDMON_TRY(const auto clusters, lookup_.stored_clusters_in(loaded));
     if (clusters.size() != 1)
-      return Error{ErrorCode::kInvalidArgument, "choose a cluster with --cluster-name"};
+      return Error{ErrorCode::kInvalidArgument, "choose a cluster with --cluster"};
     auto& open = archive_.emplace(job_for_ctl(loaded.settings, clusters[0]),
                                   need == recovery::Need::kOptional ? 2 : 5);
     recovery::StoredFiles files{.cluster = open.job.options().identity};

@@ -1,13 +1,15 @@
 #include "cli/cluster/ctl_cluster.hpp"
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
-#include <initializer_list>
+#include <span>
 #include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/go_text.hpp"
 #include "base/printable_text.hpp"
 #include "base/shell_word.hpp"
 #include "cli/cluster/backup/stored_clusters.hpp"
@@ -22,9 +24,13 @@ namespace {
 
 using CtlClusterFlags = std::map<std::string, std::string>;
 
+constexpr std::array<std::string_view, 4> kCtlMonitorFlags{"--config", "--cluster-name",
+                                                           "--backup-directory", "--password-file"};
+constexpr std::array<std::string_view, 1> kCtlUserFlag{"--user"};
+
 // Words after "--" belong to the command that `lock` or `watch` runs.
 Result<CtlClusterFlags> take_cluster_flags(std::vector<std::string>& arguments,
-                                           std::initializer_list<std::string_view> names) {
+                                           std::span<const std::string_view> names) {
   CtlClusterFlags taken;
   for (auto word = arguments.begin(); word != arguments.end() && *word != "--";) {
     const auto equals = word->find('=');
@@ -40,6 +46,46 @@ Result<CtlClusterFlags> take_cluster_flags(std::vector<std::string>& arguments,
     word = arguments.erase(word, word + (has_value ? 1 : 2));
   }
   return taken;
+}
+
+// Renames --cluster to --cluster-name where it selects a cluster. It remains etcdctl's switch if
+// the command has that, and it stands alone or has a boolean value.
+Result<void> rename_cluster_selection(std::vector<std::string>& arguments) {
+  constexpr std::string_view kFlag = "--cluster";
+  const auto is_valid = [](std::vector<std::string> words) {
+    const bool is_taken = take_cluster_flags(words, kCtlMonitorFlags).has_value();
+    return is_taken && ctl::parse_command_line(words, {}).has_value();
+  };
+  const auto end = std::ranges::find(arguments, "--");
+  std::vector<std::string*> undecided;
+  for (auto word = arguments.begin(); word != end; ++word) {
+    if (word->substr(0, word->find('=')) != kFlag) continue;
+    const bool has_value = word->size() > kFlag.size();
+    if (has_value && !parse_go_bool(word->substr(kFlag.size() + 1))) {
+      word->insert(kFlag.size(), "-name");
+    } else if (has_value || (word + 1 != end && !(word + 1)->starts_with('-'))) {
+      undecided.push_back(&*word);
+    }
+  }
+  for (auto* const word : undecided) {
+    if (is_valid(arguments)) break;
+    const auto given = *word;
+    word->insert(kFlag.size(), "-name");
+    if (!is_valid(arguments)) *word = given;
+  }
+  auto words = arguments;
+  const bool is_taken = take_cluster_flags(words, kCtlMonitorFlags).has_value();
+  const auto line = ctl::parse_command_line(words, {});
+  // etcdctl ignores such a word, and would defragment the cluster at the default endpoint.
+  if (!is_taken || !line || !line->help.empty() || !line->flags.is_set("cluster") ||
+      !line->command->arguments.empty() || line->arguments.empty() ||
+      parse_go_bool(line->arguments[0]))
+    return {};
+  return Error{
+      ErrorCode::kInvalidArgument,
+      fmt::format(
+          "for {}, --cluster alone means all members. To select a cluster, write --cluster={}",
+          line->command->path, printable_line(line->arguments[0]))};
 }
 
 std::vector<std::string> connection_flags(const CtlClusterFlags& taken,
@@ -71,7 +117,7 @@ Result<app::ClusterSettings> load_ctl_cluster(CtlCall& call, const config::ReadF
   // If the file has only the backup location, the name is that of a folder there.
   const bool selects = name != taken.end() && !lacks_cluster_name(loaded);
   ETCDMON_TRY(const auto index,
-              select_cluster(loaded.settings, selects ? &name->second : nullptr, "--cluster-name"));
+              select_cluster(loaded.settings, selects ? &name->second : nullptr, "--cluster"));
   const auto& cluster = loaded.settings.clusters[index];
   if (cluster.distribution == "demo" && !loaded.files.empty())
     call.demo_directory = std::filesystem::path(loaded.files.front()).parent_path().string();
@@ -145,9 +191,9 @@ void set_ctl_variables(CtlCall& call, const app::ClusterSettings& cluster,
 }  // namespace
 
 Result<CtlCall> with_configured_cluster(CtlCall call, const config::ReadFile& read_file) {
-  ETCDMON_TRY(call.monitor_flags,
-              take_cluster_flags(call.arguments, {"--config", "--cluster-name",
-                                                  "--backup-directory", "--password-file"}));
+  if (const auto renamed = rename_cluster_selection(call.arguments); !renamed)
+    return renamed.error();
+  ETCDMON_TRY(call.monitor_flags, take_cluster_flags(call.arguments, kCtlMonitorFlags));
   select_demo_by_default(call);
   const auto& taken = call.monitor_flags;
   const bool has_password = taken.contains("--password-file");
@@ -168,7 +214,7 @@ Result<CtlCall> with_configured_cluster(CtlCall call, const config::ReadFile& re
     // The password of the configuration is for this user, so ctl must not ask for one.
     if (line->flags.is_set("user") && line->flags.text("user") == cluster->user &&
         !cluster->password.empty() && !line->flags.is_set("password")) {
-      ETCDMON_TRY(auto user, take_cluster_flags(call.arguments, {"--user"}));
+      ETCDMON_TRY(auto user, take_cluster_flags(call.arguments, kCtlUserFlag));
       call.monitor_flags.merge(user);
       line = ctl::parse_command_line(call.arguments, {});
       if (!line) return call;

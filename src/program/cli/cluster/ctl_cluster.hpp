@@ -26,11 +26,11 @@ struct CtlCall {
   std::string demo_directory{};  ///< empty: the cluster is not that of a demo
 };
 
-/// Removes --config, --cluster-name, --backup-directory and --password-file from the arguments. If
-/// they select a configured cluster, the cluster's endpoints, TLS files and login replace the
-/// ETCDCTL_* variables for them; flags still override them, and complete the configuration as they
-/// do for the monitor. If nothing names a cluster, kDemoConfigVariable stands for --config.
-/// Errors: kInvalidArgument.
+/// Removes --config, --cluster=NAME or --cluster-name, --backup-directory and --password-file from
+/// the arguments. If they select a configured cluster, the cluster's endpoints, TLS files and login
+/// replace the ETCDCTL_* variables for them; flags still override them, and complete the
+/// configuration as they do for the monitor. If nothing names a cluster, kDemoConfigVariable stands
+/// for --config. Errors: kInvalidArgument.
 Result<CtlCall> with_configured_cluster(CtlCall call, const config::ReadFile& read_file);
 
 /// The command for a shell: `etcd-monitor ctl`, `flag`, and the valid `arguments` without their

@@ -8,6 +8,7 @@
 
 #include "app/load_settings.hpp"
 #include "async/run_on.hpp"
+#include "base/cluster_flag.hpp"
 #include "base/printable_text.hpp"
 #include "base/shell_word.hpp"
 #include "cli/target/saved_login.hpp"
@@ -71,8 +72,7 @@ std::string IgnoredCluster::warning() const {
   return printable_line(
       fmt::format("using the default endpoint {}, because this command does not read {}. To use "
                   "the cluster specified there, pass {}{}",
-                  app::kDefaultEndpoint, source, flag,
-                  name.empty() ? "" : " --cluster-name=" + shell_word(name)));
+                  app::kDefaultEndpoint, source, flag, name.empty() ? "" : ctl_cluster_flag(name)));
 }
 
 IgnoredCluster cluster_of_configuration(const config::Environment& environment,

@@ -25,7 +25,7 @@ TEST(DefaultEndpoint, IsReportedIfTheEnvironmentNamesAnotherCluster) {
       {{},
        prod,
        "config.yaml. To use the cluster specified there, pass "
-       "--config=config.yaml --cluster-name=prod",
+       "--config=config.yaml --cluster=prod",
        ""},
       {{{"ETCD_MONITOR_CONFIG", "/etc/m.yaml"}}, prod, "does not read /etc/m.yaml", ""},
       {{}, "etcd: {endpoints: ['127.0.0.1:2379']}", "", ""},
