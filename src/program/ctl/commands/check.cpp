@@ -62,8 +62,9 @@ Task<std::optional<Exit>> refuse_used_prefix(CommandContext& context, std::strin
   if (!reply) co_return failed(reply.error());
   if (reply->kvs().empty()) co_return std::nullopt;
   co_return Exit{ExitCode::kInvalidInput,
-                 fmt::format("prefix {} has keys. Delete with 'etcdctl del --prefix {}' first",
-                             go_quoted(prefix), prefix)};
+                 fmt::format("prefix {} has keys, and the check would delete them. Choose an "
+                             "unused prefix with --prefix",
+                             go_quoted(prefix))};
 }
 
 /// Stops the benchmark when the coroutine that waits for it is cancelled. The benchmark then

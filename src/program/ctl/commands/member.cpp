@@ -162,8 +162,16 @@ Task<Exit> run_member_remove(CommandContext& context, const Request& request, Pr
   const auto state = co_await read_cluster_state(context);
   if (!state) co_return failed(state.error());
   auto plan = plan_to_remove(*state, *id);
+  const bool is_safe = plan.danger.empty();
   const auto stop = co_await confirm_change(context, request.flags, std::move(plan));
   if (stop) co_return *stop;
+  // Another member may have failed while the question was waiting.
+  if (is_safe && !request.flags.on("yes") && context.terminal().is_interactive()) {
+    const auto now = co_await read_cluster_state(context);
+    if (!now) co_return failed(now.error());
+    if (const auto again = plan_to_remove(*now, *id); !again.danger.empty())
+      co_return refuse_danger(again);
+  }
   etcd::Membership membership(context.cluster());
   const auto reply = co_await membership.remove(*id, context.deadline());
   co_return print_reply<MemberChangeReply>(printer, reply, id->value, "removed from");
