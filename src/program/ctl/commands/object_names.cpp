@@ -8,6 +8,7 @@
 #include "base/go_text.hpp"
 #include "base/key_prefix.hpp"
 #include "base/printable_text.hpp"
+#include "bench/options.hpp"
 #include "ctl/changes/deletion_scope.hpp"
 #include "ctl/context/command_context.hpp"
 #include "etcd/kv.hpp"
@@ -342,9 +343,13 @@ Task<Parsed<recovery::KeyTarget>> find_target(CommandContext& context, std::stri
   if (words.size() > (has_object_names(flags) ? names.words : 1))
     co_return misuse(command + " takes one key, prefix or object");
   recovery::KeyTarget target{.word = words.empty() ? std::string() : words[0]};
-  // `history` has always listed the versions of a key that ends with a slash.
-  const bool is_folder = target.word.ends_with('/') && command != "history";
-  if (!target.word.empty() && !is_folder && !flags.on("prefix")) target.match = TargetMatch::kKey;
+  if (!target.word.empty() && !target.word.ends_with('/') && !flags.on("prefix"))
+    target.match = TargetMatch::kKey;
+  // The benchmark deletes its keys after each run, so they match only if the user names them.
+  if (auto own = bench::Options().data.prefix; (command == "deletions" || command == "undelete") &&
+                                               own.starts_with(target.word) &&
+                                               target.word.size() + 1 < own.size())
+    target.ignored_prefix = std::move(own);
   KeyLookup lookup(context, std::move(command), std::move(places));
   auto roots = lookup.roots_in_files();
   if (!roots) co_return tl::unexpected(failed(roots.error()));

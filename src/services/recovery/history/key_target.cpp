@@ -5,6 +5,10 @@
 namespace etcdmon::recovery {
 
 KeySet KeyTarget::keys() const {
+  if (match == Match::kPrefix && !ignored_prefix.empty()) {
+    return {etcd::KeyRange::prefix(word),
+            [this](std::string_view key) { return !key.starts_with(ignored_prefix); }};
+  }
   if (parent.empty())
     return {match == Match::kKey ? etcd::KeyRange::one(word) : etcd::KeyRange::prefix(word)};
   const auto place = roots.path_of(parent);

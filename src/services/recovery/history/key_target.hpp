@@ -22,6 +22,7 @@ struct KeyTarget {
   KubernetesRoots roots{};
   bool is_found = false;  ///< false: no key matches where the name was looked up
   std::vector<std::string> notes{};
+  std::string ignored_prefix{};  ///< with kPrefix, of keys that do not match; empty: none
 
   /// Lifetime: refers to this object.
   KeySet keys() const;
