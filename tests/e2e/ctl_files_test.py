@@ -282,6 +282,19 @@ class Files(CtlCase):
 
 
 class Undelete(CtlCase):
+    def test_the_keys_of_the_benchmark_must_be_named(self) -> None:
+        key = "/etcd-monitor/bench/1"
+        self.put({key: "", "/app/1": ""})
+        self.delete(key, "/app/1")
+        self.assertEqual([each["prefix"] for each in json.loads(self.ctl("deletions", "-w=json"))["deletions"]], ["/app/1"])
+        for prefix, expected in (("/", ["/app/1"]), ("/etcd-monitor/bench/", ["/app/1", key])):
+            self.ctl("undelete", prefix, "--yes")
+            self.assertEqual(list(self.contents()), expected)
+
+    def test_a_trailing_slash_is_a_prefix_even_if_it_is_a_key(self) -> None:
+        self.put({"/c/": "", "/c/a": ""})
+        self.ctl("history", "/c/", says='"/c/", "/c/a"')
+
     def test_selects_keys(self) -> None:
         for words, wanted in (("/app/", "/app/1 /app/2"), ("/ap", "/app /app/1 /app/2"), ("/app", "/app"), ("/app --prefix", "/app /app/1 /app/2"),
                               ("/app/ --rev={before_last}", "/app/2"), ("/app/ --dry-run", "")):
@@ -703,6 +716,24 @@ class Dependents(CtlCase):
         revisions = [int(self.call("kv/range", key=encoded(key))["kvs"][0]["mod_revision"]) for key in result["keys"]]
         self.assertTrue(revisions[0] < revisions[1] == revisions[2] < revisions[3], revisions)
 
+    def test_an_object_that_its_controller_replaces_is_no_failure(self) -> None:
+        slices, address = "/registry/endpointslices/shop/", "/registry/ipaddresses/10.96.0.7"
+        self.put(OTHERS | SHOP | {"/registry/masterleases/10.0.0.1": "", "/registry/services/specs/shop/web": stored("Service", "service"),
+                                  slices + "old": stored("EndpointSlice", "old", owner="service"), address: stored("IPAddress", "address")})
+        self.delete_shop()
+        self.delete(address)
+        self.assertEqual([each["name"] for each in json.loads(self.ctl("deletions", "/registry/ipaddresses/", "-w=json"))["deletions"]], [])
+        with subprocess.Popen(self.command("undelete", "namespace/shop", "--yes"), env=self.environment, stdout=subprocess.PIPE,
+                              stderr=subprocess.STDOUT, text=True) as run:
+            while slices + "old" not in self.contents() and run.poll() is None:
+                time.sleep(0.05)
+            self.put({slices + "new": stored("EndpointSlice", "new", owner="service")})
+            self.delete(slices + "old")
+            output = run.stdout.read()
+        self.assertEqual((run.returncode, self.saved_files()), (0, []), output)
+        self.assertRegex(output, r"Restored 10 keys\. The cluster is at revision \d+\.\n\Z")
+        self.assertNotIn("run the command again", output)
+
 
 class ClusterChecks(CtlCase):
     def test_oauth_clients_of_openshift_have_no_namespace(self) -> None:
@@ -816,7 +847,8 @@ class SavedHistory(CtlCase):
         self.save_deletion("/a/3")
         self.ctl("undelete", "/typo", code=1)
         self.ctl("undelete", "/a/1", says="unknown whether these keys had newer values")
-        self.ctl("undelete", "/a/", "--yes", says="Restored 2 keys")
+        self.ctl("undelete", "/a/", "--yes", says="2 separate deletions match")
+        self.ctl("undelete", "/a/", "--yes", says="Restored 1 key")
         self.assertEqual(self.saved_files(), [file], "/b is still missing")
         shutil.copytree(self.snapshots, self.folder / "copied")
         self.ctl("undelete", "/b")
@@ -838,6 +870,38 @@ class SavedHistory(CtlCase):
             self.assertEqual(len(self.files_with("deleted value")), len(deleted))
         self.ctl("undelete", "/app/", says="Restored 2 keys")
         self.assertEqual(self.saved_files(), [])
+
+    def test_a_printed_command_works_in_another_directory(self) -> None:
+        self.put({"/k": "saved"})
+        self.save_like_earlier_releases()
+        self.delete("/k")
+        self.compact()
+        self.configure()
+        printed = self.ctl("deletions", "/k", "--config=monitor.yaml", f"--snapshot-dir={self.snapshots.name}", says="undelete --rev=")
+        self.folder = Path(tempfile.mkdtemp(dir=self.top))
+        self.type_commands(printed)
+        self.assertEqual(self.contents(), {"/k": "saved"})
+
+    def test_the_old_value_of_another_key_stays(self) -> None:
+        file = self.save_deletion("/a", "/b")
+        self.put({"/b": "a default"})
+        self.ctl("undelete", "/a", says="not restored (1 key)")
+        self.ctl("history", "/b", f"--file={file}", says='"/b"')
+
+    def test_restored_values_leave_the_file(self) -> None:
+        for is_compacted in (False, True):
+            with self.subTest(is_compacted=is_compacted):
+                self.clear()
+                self.put(OTHERS | SHOP)
+                self.delete_shop()
+                self.put({"/registry/configmaps/shop/of-secret": stored("ConfigMap", "another")})
+                self.ctl("deletions", "namespace/shop")
+                if is_compacted:
+                    self.compact()
+                [different] = json.loads(self.ctl("undelete", "namespace/shop", "--yes", "-w=json", says="not restored (1 key)"))["different"]
+                self.assertEqual((self.contents()[SECRET], self.files_with(SHOP[SECRET]), self.files_with("another")), (SHOP[SECRET], [], []))
+                self.compact()
+                self.assertIn('"map"', self.type_commands("  " + different["command"])[0])
 
     def test_values_are_encrypted_if_backups_are(self) -> None:
         subprocess.run(["age-keygen", "-o", key := self.folder / "age.key"], check=True, capture_output=True)

@@ -3,6 +3,7 @@
 
 import base64
 import json
+import os
 import random
 import re
 import shutil
@@ -497,8 +498,69 @@ class Revert(PastCase):
                 result = self.ctl("revert", *words.split(), self.accident(), code=code)
                 self.assertEqual(self.contents(), expected)
                 self.compact()
-                self.type_commands(result.replace("revert --to", "revert --yes --to"))
+                self.type_commands(result.replace("revert --undo", "revert --yes --undo"))
                 self.assertEqual(self.contents(), self.NEW, "the printed command undoes it, even after a compaction")
+
+    def test_the_undo_leaves_later_writes_alone(self) -> None:
+        later = {"/app/same": "theirs", "/app/added": "theirs"}
+        for is_compacted in (False, True):
+            for theirs in ({}, {"/app/changed": "theirs"}, {"/app/deleted": "old"}, {"/app/newer": "theirs"}):
+                with self.subTest(theirs, is_compacted=is_compacted):
+                    done = self.run_ctl("revert", "/app/", self.accident(), "--delete-newer", "--yes", "-w=json")
+                    self.put(later | theirs)
+                    [finish] = re.findall(r"finish it with: (.*)", done.stderr)
+                    if is_compacted:
+                        self.compact()
+                    else:
+                        self.type_commands(f"  {finish} --yes")
+                    [result] = self.type_commands(f"  {json.loads(done.stdout)['undo_command']} --yes -w=json")
+                    self.assertEqual(self.contents(), self.NEW | later | theirs)
+                    self.assertEqual([each["key"] for each in json.loads(result)["changed_again"]], list(theirs))
+
+    def test_the_undo_refuses_another_history(self) -> None:
+        undo = json.loads(self.ctl("revert", "/app/", self.accident(), "--yes", "-w=json"))["undo_command"].split()[3:]
+        before = self.contents()
+        for flag, code, says in ((re.sub("@.*", "@00000000", undo[1]), 1, "does not have that revert"), ("--undo=r5", 128, "--undo"), ("--to=r5", 128, "choose one")):
+            self.ctl(*undo, flag, "--yes", code=code, says=says)
+        self.compact()
+        shutil.rmtree(self.snapshots)
+        self.ctl(*undo, "--yes", code=1, says="etcd has compacted that revert")
+        self.assertEqual(self.contents(), before)
+
+    def test_printed_commands_refuse_another_cluster(self) -> None:
+        to = self.accident()
+        printed = self.ctl("history", "/app/") + self.ctl("deletions", "/app/") + self.ctl("revert", "/app/", to, "--yes")
+        commands = [line.split()[3:] for line in printed.splitlines() if line.startswith("  etcd-monitor ")]
+        self.assertEqual({words[0] for words in commands}, {"revert", "undelete"})
+        [flag] = {word for words in commands for word in words if word.startswith("--cluster-id=")}
+        with etcds.Cluster(self.version, self.folder, members=1) as other:
+            for words in (*commands, ["compaction", "1", flag]):
+                self.ctl(*words, "--yes", endpoint=other.urls, code=1, says="nothing was changed: this command is for the cluster")
+        self.ctl("compaction", "1", "--cluster-id=prod", code=128)
+
+    def test_only_the_replaced_values_are_kept(self) -> None:
+        revision = self.put({"/app/untouched": "a live password", "/app/k": "good"})
+        self.put({"/app/k": "replaced value"})
+        undo = self.ctl("revert", "/app/", f"--to=r{revision}", "--yes", says="for 7 days")
+        [file] = self.saved_files()
+        self.assertEqual([text in file.read_bytes() for text in (b"a live password", b"replaced value")], [False, True])
+        self.type_commands(undo.replace("--undo", "--yes --undo"))
+        [of_undo] = self.saved_files()
+        self.assertNotEqual(of_undo, file)
+        os.utime(of_undo, (time.time() - 7.1 * 86400,) * 2)
+        self.ctl("get", "/app/k")
+        self.assertEqual(self.saved_files(), [])
+
+    def test_no_file_is_kept_if_the_change_log_has_the_values(self) -> None:
+        self.start_capture()
+        to = self.accident()
+        self.moment()
+        undo = self.ctl("revert", "/app/", to, "--delete-newer", "--yes", CONFIG)
+        self.assertEqual(self.saved_files(), [])
+        self.moment()
+        self.forget()
+        self.type_commands(undo.replace("--undo", "--yes --undo"))
+        self.assertEqual(self.contents(), self.NEW)
 
     def test_a_repeated_run_does_not_take_a_deleted_key_for_a_prefix(self) -> None:
         revision = self.put({"tick": ""})
@@ -577,7 +639,8 @@ class InterruptedRevert(PastCase):
             self.assertTrue(code != 0 or self.contents() == old | later, f"step {step}: an unfinished run succeeded")
             reverted = list(self.contents().values()).count("old")
             states.add(reverted)
-            if reverted:
+            # A finished run keeps only what undoes it.
+            if reverted and self.contents() != old | later:
                 self.compact()
             self.ctl(*words)
             self.assertEqual(self.contents(), old | later, f"step {step}")
@@ -588,6 +651,20 @@ class InterruptedRevert(PastCase):
 
 
 class RevertInterruptions(InterruptedRevert):
+    def test_the_undo_leaves_writes_between_the_transactions_alone(self) -> None:
+        keys = [f"/app/{number}" for number in range(40)]
+        revision = self.put(dict.fromkeys(keys, "old"))
+        self.delete(*keys)
+        theirs = {}
+        with subprocess.Popen(self.command("revert", "/app/", f"--to=r{revision}", "--yes", "-w=json"), env=self.environment,
+                              stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as run:
+            while run.poll() is None:
+                theirs[key := f"/app/client/{len(theirs)}"] = "theirs"
+                self.put({key: "theirs"})
+            undo = json.load(run.stdout)["undo_command"]
+        self.type_commands(f"  {undo} --yes")
+        self.assertEqual(self.contents(), theirs)
+
     def test_killed_after_each_request(self) -> None:
         self.interrupt_each_step(True, signal.SIGKILL)
 

@@ -247,6 +247,7 @@ class RevertObjects(KubernetesCase):
             self.assertEqual(encoded("old password") in plan, bool(flags))
         self.assertEqual([path.stat().st_mode & 0o077 for path in self.snapshots.glob("revert-*")], [0])
         self.shell(command)
+        self.assertEqual(list(self.snapshots.glob("revert-*")), [])
         after = self.live("Secret")
         self.assertEqual((after["data"], after["metadata"]["ownerReferences"]), ({"password": encoded("old password")}, owners))
         delete_owner()

@@ -14,6 +14,7 @@
 
 #include "async/run_on.hpp"
 #include "base/connection_fix.hpp"
+#include "ctl/changes/cluster_binding.hpp"
 #include "ctl/commands/history_flags.hpp"
 #include "ctl/commands/object_names.hpp"
 #include "ctl/context/command_context.hpp"
@@ -68,6 +69,8 @@ Task<Exit> run_command(Run& run) {
     if (opened.error().code == ErrorCode::kInvalidArgument) exit.code = ExitCode::kBadArguments;
     co_return exit;
   }
+  auto refusal = co_await check_cluster_id_flag(run.context, run.request.flags);
+  if (refusal) co_return *std::move(refusal);
   const auto path = run.command.path;
   if (const auto& flags = run.request.flags;
       flags.is_set("history") && flags.find("at") != nullptr && !flags.is_set("at"))

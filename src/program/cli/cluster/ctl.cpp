@@ -14,7 +14,9 @@
 #include "cli/target/default_endpoint.hpp"
 #include "config/loader.hpp"
 #include "ctl/command_line/command_line.hpp"
+#include "ctl/context/state_folder.hpp"
 #include "os/process.hpp"
+#include "recovery/history/saved_history.hpp"
 
 namespace etcdmon::cli {
 
@@ -51,6 +53,7 @@ Result<Exit> run_ctl(const Options& options) {
   const auto monitor = monitor_data_for(call, lacks_default);
   // Saved values and the shell's history are removed with the demo.
   if (!call.demo_directory.empty()) os::set_variable("XDG_STATE_HOME", call.demo_directory.c_str());
+  recovery::remove_expired_files(ctl::state_folder());
   ctl::Session session(ctl::Session::Use::kOneCommand);
   IgnoredCluster ignored;
   const auto warn = [&environment, &ignored, &lacks_default] {

@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "ctl/changes/cluster_binding.hpp"
+
 namespace etcdmon::ctl {
 
 Exit refuse_danger(const ChangePlan& plan) {
@@ -20,16 +22,23 @@ Task<std::optional<Exit>> confirm_change(CommandContext& context, const FlagValu
     fmt::print("Nothing was changed (--dry-run).\n");
     co_return Exit{};
   }
+  const bool asks = !flags.on("yes") && context.terminal().is_interactive();
+  // The user may take a long time to answer, and a tunnel or a name may then lead elsewhere.
+  std::optional<ClusterId> planned;
+  if (asks && !flags.is_set("cluster-id")) {
+    const auto id = co_await read_cluster_id(context);
+    if (id) planned = *id;
+  }
   for (const auto& line : plan.lines) Terminal::note(line);
   if (!plan.danger.empty()) Terminal::note(fmt::format("DANGER: {}", plan.danger));
-  if (flags.on("yes")) co_return std::nullopt;
-  if (!context.terminal().is_interactive()) {
-    if (plan.danger.empty()) co_return std::nullopt;
+  if (asks) {
+    const bool confirmed = co_await context.terminal().ask_yes_no(std::move(plan.question));
+    if (!confirmed) co_return Exit{ExitCode::kError, "cancelled, nothing was changed"};
+  } else if (!flags.on("yes") && !plan.danger.empty()) {
     co_return refuse_danger(plan);
   }
-  const bool confirmed = co_await context.terminal().ask_yes_no(std::move(plan.question));
-  if (confirmed) co_return std::nullopt;
-  co_return Exit{ExitCode::kError, "cancelled, nothing was changed"};
+  if (planned) co_return co_await refuse_other_cluster(context, *planned);
+  co_return co_await check_cluster_id_flag(context, flags);
 }
 
 }  // namespace etcdmon::ctl

@@ -20,7 +20,7 @@ struct ChangePlan {
 
 /// Prints the plan and returns nullopt if the command may continue. --dry-run only prints the plan.
 /// On a terminal the user is asked, unless --yes is given. Otherwise only dangerous changes need
-/// --yes.
+/// --yes. It refuses if the endpoints lead to another cluster after the answer.
 Task<std::optional<Exit>> confirm_change(CommandContext& context, const FlagValues& flags,
                                          ChangePlan plan);
 

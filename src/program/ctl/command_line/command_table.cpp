@@ -23,6 +23,9 @@ constexpr Flag number(std::string_view name, std::string_view value, std::string
 constexpr Flag kYes = toggle("yes", "do not ask for confirmation");
 constexpr Flag kDryRun = toggle("dry-run", "print what would be changed, and change nothing");
 constexpr Flag kCluster = toggle("cluster", "all members of the cluster, not only --endpoints");
+// For commands that take a revision, which means something else in every cluster.
+constexpr Flag kClusterIdFlag =
+    text("cluster-id", "", "refuse any cluster but the one with this ID (hex)");
 // For commands that select keys.
 constexpr Flag kPrefix = toggle("prefix", "all keys with this prefix");
 constexpr Flag kFromKey = toggle("from-key", "all keys starting from this one");
@@ -79,8 +82,8 @@ constexpr std::array kCheckPerf = {
     kCompactAfter, kDefragAfter, text("load", "s", "s, m, l or xl: 150 to 15000 writes per second"),
     text("prefix", "/etcdctl-check-perf/", "prefix for the test keys; must not contain keys yet")};
 constexpr std::array kCompaction = {
-    kDryRun, toggle("physical", "wait until the old revisions are removed from the database"),
-    kYes};
+    kClusterIdFlag, kDryRun,
+    toggle("physical", "wait until the old revisions are removed from the database"), kYes};
 constexpr std::array kDecode = {
     kAllNamespaces,
     kAtFlag,
@@ -222,6 +225,7 @@ constexpr std::array kDeletionsFlags = {kAllNamespaces, kEscaped,   kFileFlag,  
                                         kHistoryFlag,   kNamespace, kAlwaysPrefix, kSnapshotDir};
 constexpr std::array kUndelete = {
     kAllNamespaces,
+    kClusterIdFlag,
     number("deletion", "0", "undo only the deletion that includes this revision"),
     kDryRun,
     kEscaped,
@@ -234,6 +238,7 @@ constexpr std::array kUndelete = {
     kYes};
 constexpr std::array kRevertFlags = {
     kAllNamespaces,
+    kClusterIdFlag,
     toggle("delete-newer", "also delete newer keys; a prefix then needs a trailing / or --prefix"),
     kDryRun,
     kEscaped,
@@ -243,6 +248,7 @@ constexpr std::array kRevertFlags = {
     kAlwaysPrefix,
     kSnapshotDir,
     text("to", "", "a time, such as 03:12 (UTC) or 10m (ago), or a revision (r48211)"),
+    text("undo", "", "undo an earlier revert; it has printed the value for this flag"),
     kYes};
 constexpr std::array kUserAdd = {
     Flag{"interactive", kSwitch, "true",
@@ -342,7 +348,8 @@ constexpr std::string_view kRevertDetails =
     "With --to alone, returns keys to their state at that time. With --from, undoes only the\n"
     "changes of the period from --from to --to: keys that were changed again later are listed, "
     "and\n"
-    "left alone. `history PREFIX` prints such a command for each burst of changes.\n\n"
+    "left alone. `history PREFIX` prints such a command for each burst of changes.\n"
+    "The --undo command that a revert prints takes back only the writes of that revert.\n\n"
     "Prints its plan and asks for confirmation; scripts need --yes to replace a\n"
     "value. A key that changes after the plan is left alone. New keys stay, unless --delete-newer\n"
     "is given. A key that had a lease is written only if it still has that lease. For a "

@@ -134,7 +134,7 @@ Exit list_bursts(CommandContext& context, const Request& request, const HistoryQ
     if (!end || !printer.flush() || (end->has_older && bursts > 0 && !question.period.from)) break;
     const auto removed = find_removed(request, question.target, timeline, reader);
     if (!removed) return reading_failed(context, removed.error());
-    recovery::HistoryReader earlier(*request.monitor, reader_options(request));
+    recovery::HistoryReader earlier(*request.monitor, reader_options(request, reader));
     const auto used = earlier.use_timeline(timeline.until);
     end = used ? print_bursts(request, question, earlier, printer, *removed) : used.error();
     bursts += (end ? end->bursts : 0) + (removed->empty() ? 0 : 1);

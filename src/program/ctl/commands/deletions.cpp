@@ -84,6 +84,15 @@ Task<Exit> run_deletions(CommandContext& context, const Request& request, Printe
                            : recovery::describe_deletions(history.commands, search->target, all);
     for (const auto& line : lines) printer.line(line);
     for (const auto& note : notes) printer.line(note);
+    // Without an argument, the command would bring back every key that was deleted since.
+    if (all.empty() && !deleted.vanished.empty() && !search->target.word.empty()) {
+      const auto& commands = history.commands;
+      printer.line(
+          fmt::format("This command restores the last saved values, which may be outdated:\n  {} "
+                      "undelete --rev={}{}{}{} {}",
+                      commands.ctl, deleted.vanished.rbegin()->first, commands.history_flag,
+                      commands.source_flags, commands.cluster_flag, search->target.argument()));
+    }
   }
   if (is_down) {
     co_return Exit{ExitCode::kError,

@@ -1,11 +1,13 @@
 #include "ctl/commands/history_flags.hpp"
 
+#include <filesystem>
 #include <memory>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "base/moment.hpp"
+#include "base/path_word.hpp"
 #include "base/printable_text.hpp"
 #include "base/shell_word.hpp"
 #include "base/time_text.hpp"
@@ -33,13 +35,21 @@ recovery::PrintedCommands printed_commands(const Request& request) {
         "tls-server-name", "insecure-transport", "insecure-skip-tls-verify", "user"}) {
     if (!flags.is_set(name) || request.monitor->sets_flag(name)) continue;
     const auto value = flags.text(name);
-    commands.ctl += fmt::format(
-        " --{}={}", name, shell_word(name == "user" ? value.substr(0, value.find(':')) : value));
+    const bool is_path = name == "cacert" || name == "cert" || name == "key";
+    const auto shown = name == "user" ? value.substr(0, value.find(':')) : value;
+    commands.ctl += fmt::format(" --{}={}", name, is_path ? path_word(shown) : shell_word(shown));
   }
-  for (const std::string_view name : {"file", "snapshot-dir"}) {
-    if (flags.is_set(name))
-      commands.source_flags += fmt::format(" --{}={}", name, shell_word(flags.text(name)));
+  if (flags.is_set("file")) {
+    // It may also be the name of a backup.
+    const auto file = flags.text("file");
+    std::error_code unknown;
+    commands.source_flags +=
+        " --file=" + (std::filesystem::exists(file, unknown) ? path_word(file) : shell_word(file));
   }
+  if (flags.is_set("snapshot-dir"))
+    commands.source_flags += " --snapshot-dir=" + path_word(flags.text("snapshot-dir"));
+  if (flags.is_set("cluster-id"))
+    commands.cluster_flag = " --cluster-id=" + shell_word(flags.text("cluster-id"));
   return commands;
 }
 
@@ -150,6 +160,13 @@ recovery::HistoryReader::Options reader_options(const Request& request) {
     if (done == 0 && total == 0) return progress->clear();
     (*progress)(done, total);
   };
+  return options;
+}
+
+recovery::HistoryReader::Options reader_options(const Request& request,
+                                                const recovery::HistoryReader& present) {
+  auto options = reader_options(request);
+  options.commands.cluster_flag = present.history().commands.cluster_flag;
   return options;
 }
 

@@ -17,6 +17,9 @@ namespace etcdmon::ctl {
 
 /// Its printed commands have the connection flags, but not the password, which ctl asks for.
 recovery::HistoryReader::Options reader_options(const Request& request);
+/// For an earlier timeline, whose printed commands are for the cluster that `present` has read.
+recovery::HistoryReader::Options reader_options(const Request& request,
+                                                const recovery::HistoryReader& present);
 
 /// As failed(), but Ctrl-C while a file was being read ends the command like any other signal.
 Exit reading_failed(CommandContext& context, const Error& error);

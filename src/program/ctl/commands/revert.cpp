@@ -44,10 +44,11 @@ struct EarlierStates {
 struct Reversion {
   recovery::RevertPlan plan{};
   recovery::KeyTarget target{};
-  std::int64_t revision = 0;      ///< of the earlier state
-  std::int64_t end_revision = 0;  ///< of the period; 0: there is none
-  std::string again{};            ///< the same command
-  std::string undo{};             ///< returns to the state that the plan saw
+  std::int64_t revision = 0;                       ///< of the earlier state
+  std::int64_t end_revision = 0;                   ///< of the period; 0: there is none
+  std::string again{};                             ///< the same command
+  std::string undo{};                              ///< takes back the writes; empty: there are none
+  std::optional<recovery::RevertRecord> undone{};  ///< with --undo
   std::vector<std::string> notes{};
   bool is_unproven = false;
 };
@@ -59,7 +60,12 @@ std::optional<Exit> check_revert_request(const Request& request) {
     return bad_arguments("revert needs one key, prefix or object");
   if (words[0].empty() && !flags.on("prefix"))
     return bad_arguments("the key is empty: add --prefix to revert all keys");
-  if (!flags.is_set("to") && !flags.is_set("from"))
+  for (const std::string_view other : {"from", "to", "history", "delete-newer"}) {
+    if (flags.is_set("undo") && flags.is_set(other))
+      return bad_arguments(
+          fmt::format("--undo and --{} cannot be set at the same time, choose one", other));
+  }
+  if (!flags.is_set("to") && !flags.is_set("from") && !flags.is_set("undo"))
     return bad_arguments(
         "revert needs --to with a time, such as 03:12 (UTC) or 10m. `history` lists what has "
         "changed, and when");
@@ -88,11 +94,17 @@ Parsed<recovery::Period> parse_reverted_period(const FlagValues& flags) {
 std::string revert_command(const recovery::PrintedCommands& commands,
                            const recovery::KeyTarget& target, const recovery::Period& period,
                            bool deletes_newer) {
-  return fmt::format("{} revert{} --to={}{}{}{} {}", commands.ctl,
+  return fmt::format("{} revert{} --to={}{}{}{}{} {}", commands.ctl,
                      period.from ? " --from=" + point_argument(*period.from) : "",
                      point_argument(*period.to), commands.history_flag,
                      deletes_newer ? " --delete-newer" : "", commands.source_flags,
-                     target.argument());
+                     commands.cluster_flag, target.argument());
+}
+
+std::string undo_command(const recovery::PrintedCommands& commands,
+                         const recovery::KeyTarget& target, const recovery::RevertId& id) {
+  return fmt::format("{} revert --undo={}{}{} {}", commands.ctl, id.to_string(),
+                     commands.source_flags, commands.cluster_flag, target.argument());
 }
 
 // A reader gets a warning for these states. A writer must not guess.
@@ -107,7 +119,7 @@ Task<Parsed<recovery::PastState>> read_certain_state(CommandContext& context,
   if (state->is_foreign) {
     refusal =
         "that state is from a cluster with another ID. Select the configuration of this cluster "
-        "with --config and --cluster-name";
+        "with --config and --cluster";
   } else if (state->latest_revision > revision && state->is_before_restore) {
     refusal =
         "the state at that time is unknown, because the changes arrived late. Specify a time "
@@ -203,7 +215,7 @@ Result<Reversion> plan_reversion(const FlagValues& flags, recovery::HistoryReade
                                   .deletes_newer = flags.on("delete-newer"),
                                   .history_flag = states.history_flag_of_start(),
                                   .ctl = commands.ctl,
-                                  .source_flags = commands.source_flags};
+                                  .source_flags = commands.source_flags + commands.cluster_flag};
   // kubectl may be run in another directory.
   std::error_code ignored;
   options.patch_directory = std::filesystem::absolute(reader.options().saved_directory, ignored);
@@ -216,8 +228,14 @@ Result<Reversion> plan_reversion(const FlagValues& flags, recovery::HistoryReade
   notes.insert(notes.end(), reversion.target.notes.begin(), reversion.target.notes.end());
   if (const auto done = plan_with_later_writes(reader, logs, options, reversion); !done)
     return done.error();
-  reversion.again =
-      revert_command(commands, reversion.target, states.period, options.deletes_newer);
+  // As a period, it leaves alone what clients write after this plan. A period cannot span a
+  // restore.
+  auto period = states.period;
+  if (!period.from && !states.then.is_before_restore && states.history_flag.empty()) {
+    period.from = {.revision = options.revision + 1};
+    period.to = {.revision = logs.now.revision()};
+  }
+  reversion.again = revert_command(commands, reversion.target, period, options.deletes_newer);
   if (!reversion.plan.changed_again.empty()) {
     notes.push_back(
         fmt::format("To discard the later work on one of those keys too, run revert for it with "
@@ -247,19 +265,6 @@ Result<void> note_cut_burst(const Request& request, recovery::HistoryReader& pre
       *burst, flag,
       fmt::format("{}=r{}{}", flag, revision, reader.history().commands.history_flag)));
   return {};
-}
-
-// After a period, other keys may be in use, so the way back is a period too.
-std::string undo_command(const recovery::KeyHistory& history, const Reversion& reversion,
-                         const recovery::WrittenKeys& written) {
-  const auto planned = history.newest().revision();
-  recovery::Period period;
-  period.to = {.revision = reversion.end_revision == 0 ? planned : written.revision};
-  if (reversion.end_revision != 0)
-    period.from = {.revision = std::max(planned + 1, written.first_revision)};
-  const auto& plan = reversion.plan;
-  return revert_command(history.commands, reversion.target, period,
-                        plan.replaced.size() < plan.writes.size());
 }
 
 // nullopt: the request matches keys, or those that it would delete are already gone.
@@ -370,7 +375,7 @@ std::string revert_json(const Reversion& reversion, const recovery::WrittenKeys*
     json.resume().close('}');
   }
   json.close(']').key("undo_command");
-  if (written != nullptr && !written->written.empty()) {
+  if (!reversion.undo.empty()) {
     json.value(reversion.undo);
   } else {
     json.null();
@@ -395,13 +400,14 @@ Exit report_revert(const Request& request, Reversion& reversion, recovery::Writt
   } else if (written.written.empty()) {
     printer.line("Nothing was written.");
   } else {
-    printer.line(fmt::format(
-        "Reverted {}. The cluster is at revision {}. This command undoes the revert:\n  {}",
-        recovery::key_count(written.written.size()), written.revision, reversion.undo));
+    printer.line(fmt::format("Reverted {}. The cluster is at revision {}.{}{}",
+                             recovery::key_count(written.written.size()), written.revision,
+                             reversion.undo.empty() ? "" : " This command undoes the revert:\n  ",
+                             reversion.undo));
   }
   if (!plan.changed_again.empty() && request.flags.text("write-out") != "json") {
-    printer.line(fmt::format("Kept {} that changed again after the period, listed above.",
-                             recovery::key_count(plan.changed_again.size())));
+    printer.line(fmt::format("Kept {} that changed again after {}, listed above.",
+                             recovery::key_count(plan.changed_again.size()), plan.undone));
   }
   if (plan.unreverted() == 0)
     return reversion.is_unproven ? Exit{ExitCode::kError, kUnprovenValues} : Exit{};
@@ -436,6 +442,35 @@ ChangePlan change_of_revert(const Reversion& reversion, const RoomCheck& checked
   return change;
 }
 
+Task<> save_before_writing(recovery::HistoryReader& reader, const Reversion& reversion) {
+  if (reversion.undone) co_return co_await recovery::keep_undone_record(reader, *reversion.undone);
+  co_await recovery::keep_reverted_keys(reader, reversion.target, reversion.plan);
+}
+
+// Sets the command that undoes the writes, and keeps only the values that it needs.
+Task<Result<void>> prepare_undo(recovery::HistoryReader& reader, Reversion& reversion,
+                                const recovery::WrittenKeys& written) {
+  const auto& history = reader.history();
+  const auto record = recovery::RevertRecord::of(written.confirmed, history.newest());
+  if (!record) co_return record.error();
+  if (!record->writes.empty())
+    reversion.undo = undo_command(history.commands, reversion.target, record->id());
+  const auto unconfirmed = written.written.size() - written.confirmed.size();
+  if (unconfirmed > 0) {
+    Terminal::note(reversion.notes.emplace_back(fmt::format(
+        "The undo leaves out {} that another client may have reverted. To undo one of them, run "
+        "revert for it with --to=r{}.",
+        recovery::key_count(unconfirmed), history.newest().revision())));
+  }
+  const auto& plan = reversion.plan;
+  // The record of a revert has the only copy of the values that its undo has skipped.
+  const bool has_skipped = reversion.undone && written.confirmed.size() + plan.unchanged <
+                                                   reversion.undone->writes.size();
+  const bool is_complete = unconfirmed == 0 && written.too_large.empty() && !has_skipped;
+  co_await recovery::keep_only_record(reader, *record, is_complete);
+  co_return Result<void>{};
+}
+
 Task<Exit> apply_reversion(CommandContext& context, const Request& request,
                            recovery::HistoryReader& reader, Reversion& reversion,
                            Printer& printer) {
@@ -447,12 +482,12 @@ Task<Exit> apply_reversion(CommandContext& context, const Request& request,
   auto& notes = reversion.notes;
   notes.insert(notes.end(), checked->room.unknown.begin(), checked->room.unknown.end());
   if (const auto& shortage = checked->room.shortage; !shortage.empty()) {
-    co_await recovery::keep_reverted_keys(reader, reversion.target, reversion.plan);
+    co_await save_before_writing(reader, reversion);
     const auto& saved = history.newest();
     const bool may_compact =
         !history.saved.has_failed && saved.revision() > saved.compact_revision();
     notes.push_back(fmt::format("Nothing can be written yet: {}.", shortage));
-    for (auto& line : recovery::steps_to_make_room(checked->state, history.commands.ctl,
+    for (auto& line : recovery::steps_to_make_room(checked->state, checked->room, history.commands,
                                                    may_compact ? saved.revision() : 0))
       notes.push_back(std::move(line));
     if (!is_dry_run) {
@@ -472,10 +507,10 @@ Task<Exit> apply_reversion(CommandContext& context, const Request& request,
   }
   auto stop = co_await confirm_change(context, request.flags, std::move(change));
   if (stop) co_return *std::move(stop);
-  co_await recovery::keep_reverted_keys(reader, reversion.target, reversion.plan);
+  co_await save_before_writing(reader, reversion);
   const auto progress = key_progress();
-  const auto done = co_await recovery::write_guarded(context, writes, progress, written);
-  reversion.undo = undo_command(history, reversion, written);
+  auto done = co_await recovery::write_guarded(context, writes, progress, written);
+  if (done) done = co_await prepare_undo(reader, reversion, written);
   if (done) co_return report_revert(request, reversion, written, printer);
   Terminal::note(
       fmt::format("At least {} of {} were changed. This command finishes the rest:\n  {}",
@@ -483,10 +518,55 @@ Task<Exit> apply_reversion(CommandContext& context, const Request& request,
   co_return failed(done.error());
 }
 
+Task<Exit> undo_revert(CommandContext& context, const Request& request, Printer& printer) {
+  const auto text = request.flags.text("undo");
+  const auto id = recovery::RevertId::parse(text);
+  if (!id)
+    co_return bad_arguments(
+        fmt::format("--undo: {} is not a value that revert has printed", go_quoted(text)));
+  recovery::HistoryReader reader(*request.monitor, reader_options(request));
+  const auto read = co_await reader.use_cluster(context);
+  if (!read) co_return reading_failed(context, read.error());
+  const auto file = recovery::open_revert_record(reader, *id);
+  if (!file) co_return reading_failed(context, file.error());
+  const auto& history = reader.history();
+  auto places = KeyPlaces::of(history);
+  if (*file) places.files.push_back(*file);
+  auto target = co_await find_target(context, "revert", request, std::move(places));
+  if (!target) co_return target.error();
+  auto record =
+      *file ? recovery::RevertRecord::find(*id, recovery::KeyHistory::of(*file), target->keys())
+            : recovery::RevertRecord::find(*id, history, target->keys());
+  if (!record) co_return failed(record.error());
+  if (!*record) {
+    const bool is_compacted = !*file && id->first() <= history.newest().compact_revision();
+    const auto reason =
+        is_compacted ? "etcd has compacted that revert, and no saved file has it: " +
+                           reader.advice_for_older()
+                     : fmt::format(
+                           "the history of {} does not have that revert. Run the command as it was "
+                           "printed; it does not work after a restore",
+                           go_quoted(target->word));
+    co_return Exit{ExitCode::kError, "nothing was written: " + reason};
+  }
+  auto plan = recovery::plan_undo(**record, history.newest(), target->roots);
+  if (!plan) co_return failed(plan.error());
+  Reversion reversion{.plan = *std::move(plan),
+                      .target = *target,
+                      .revision = id->first() - 1,
+                      .end_revision = id->last(),
+                      .again = undo_command(history.commands, *target, *id),
+                      .undone = *std::move(record),
+                      .notes = reader.doubts(),
+                      .is_unproven = !reader.doubts().empty()};
+  co_return co_await apply_reversion(context, request, reader, reversion, printer);
+}
+
 }  // namespace
 
 Task<Exit> run_revert(CommandContext& context, const Request& request, Printer& printer) {
   if (auto wrong = check_revert_request(request)) co_return *std::move(wrong);
+  if (request.flags.is_set("undo")) co_return co_await undo_revert(context, request, printer);
   const auto period = parse_reverted_period(request.flags);
   if (!period) co_return period.error();
   for (const auto& [name, point] : {std::pair("from", period->from), std::pair("to", period->to)}) {

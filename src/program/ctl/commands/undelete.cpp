@@ -44,6 +44,7 @@ struct UndeleteSource : recovery::FoundDeletions {
 struct CheckedPlan : RoomCheck {
   recovery::UndeletePlan plan{};
   std::int64_t revision = 0;  ///< of the cluster, if it lacks room
+  ClusterId cluster{};        ///< likewise
 };
 
 Task<Result<CheckedPlan>> make_undelete_plan(CommandContext& context,
@@ -60,6 +61,7 @@ Task<Result<CheckedPlan>> make_undelete_plan(CommandContext& context,
   const auto now = co_await kv.get(std::move(any), context.deadline());
   if (!now) co_return now.error();
   checked.revision = now->header().revision();
+  checked.cluster = ClusterId{now->header().cluster_id()};
   co_return checked;
 }
 
@@ -221,7 +223,9 @@ std::vector<std::string> advice_for_room(const Request& request,
   auto revision = saved.revision() > saved.compact_revision() ? saved.revision() : 0;
   if (history.saved.has_failed) revision = 0;
   if (request.file || request.flags.is_set("history")) revision = checked.revision;
-  return recovery::steps_to_make_room(checked.state, history.commands.ctl, revision);
+  auto commands = history.commands;
+  commands.cluster_flag = recovery::cluster_id_flag(checked.cluster);
+  return recovery::steps_to_make_room(checked.state, checked.room, commands, revision);
 }
 
 Exit refuse_for_room(const Request& request, const recovery::KeyHistory& history,
@@ -341,6 +345,8 @@ Exit report_undelete(const Request& request, const recovery::KeyHistory& history
   for (const auto key : written.too_large) {
     leave_out(key, Kind::kBlocked, recovery::kExceedsRequestLimit);
   }
+  for (const auto key : written.superseded)
+    plan.left_out.push_back({key, Kind::kIntended, "Kubernetes has replaced it with a new object"});
   // Not a failure, since controllers also remove what is obsolete, such as finished Jobs.
   for (const auto key : written.deleted_again) {
     leave_out(key, Kind::kOptional,
@@ -351,7 +357,7 @@ Exit report_undelete(const Request& request, const recovery::KeyHistory& history
   if (request.flags.text("write-out") == "json") {
     printer.line(undelete_json(plan, &written));
   } else {
-    printer.line(written.written.empty() && written.deleted_again.empty()
+    printer.line(written.written.empty() && written.confirmed.empty()
                      ? std::string("Nothing was written.")
                      : fmt::format("Restored {}. The cluster is at revision {}.",
                                    recovery::key_count(written.written.size()), written.revision));
@@ -504,12 +510,13 @@ Task<Exit> undelete_found(CommandContext& context, const Request& request,
 
 // nullopt: that timeline has nothing to bring back.
 Task<std::optional<Exit>> undelete_from_timeline(CommandContext& context, Request request,
+                                                 const recovery::HistoryReader& present,
                                                  const backup::Timeline& timeline,
                                                  Printer& printer) {
   auto& flags = request.flags;
   const auto set = flags.set(*flags.find("history"), recovery::history_argument(timeline));
   if (!set) co_return failed(set.error());
-  recovery::HistoryReader reader(*request.monitor, reader_options(request));
+  recovery::HistoryReader reader(*request.monitor, reader_options(request, present));
   auto found = co_await find_deletions(context, request, reader);
   if (!found) co_return found.error();
   const auto is_rolled_back =
@@ -533,7 +540,8 @@ Task<Exit> run_undelete(CommandContext& context, const Request& request, Printer
       found->deleted.vanished.empty()) {
     for (const auto& timeline : unsearched) {
       if (!timeline.is_related) continue;
-      const auto exit = co_await undelete_from_timeline(context, request, timeline, printer);
+      const auto exit =
+          co_await undelete_from_timeline(context, request, reader, timeline, printer);
       if (exit) co_return *exit;
     }
     std::erase_if(unsearched, [](const backup::Timeline& each) { return each.is_related; });

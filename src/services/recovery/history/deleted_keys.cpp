@@ -206,7 +206,8 @@ class DeletionGrouping {
       auto& key = found_.keys[i];
       if (key.has_lease || key.revision == 0) continue;
       const auto& object = objects_.of(key.value, key.revision);
-      if (object && (object->is_terminating || object->is_owned_pod())) continue;
+      if (object && (object->is_terminating || object->is_owned_pod() || object->is_ip_address()))
+        continue;
       if (!index) index = deletion_for(batch, key, object);
       if (object) by_uid_[object->uid] = *index;
       key.deletion = static_cast<std::int32_t>(*index);

@@ -114,6 +114,7 @@ Task<Result<void>> HistoryReader::use_cluster(etcd::MemberConnections& cluster) 
   if (!file) co_return file.error();
   fresh_ = *std::move(file);
   history_.parts = {{.file = fresh_}};
+  history_.commands.cluster_flag = cluster_id_flag(ClusterId{now->header().cluster_id()});
   saved_.emplace(monitor_, SavedHistory::Options{
                                options_.saved_directory, now->header().cluster_id(),
                                fresh_->log.compact_revision(), options_.scope, options_.note});
@@ -127,6 +128,7 @@ Task<Result<void>> HistoryReader::use_cluster(etcd::MemberConnections& cluster) 
 
 void HistoryReader::use_sample(const wire::RangeResponse& keys) {
   if (cluster_) return;
+  history_.commands.cluster_flag = cluster_id_flag(ClusterId{keys.header().cluster_id()});
   std::vector<snapshot::KeyEntry> entries;
   for (const auto& kv : keys.kvs())
     entries.push_back({.key = kv.key(), .revision = kv.mod_revision()});
@@ -145,7 +147,9 @@ Result<SharedDatabase> HistoryReader::use_newest_backup() {
   ETCDMON_TRY(const auto backups, unread_backups());
   for (const auto& each : backups) {
     if (const auto added = add_backup(each); !added) return added.error();
-    if (!history_.parts.empty()) return history_.parts.back().file;
+    if (history_.parts.empty()) continue;
+    history_.commands.cluster_flag = cluster_id_flag(each.cluster_id.value_or(ClusterId()));
+    return history_.parts.back().file;
   }
   return SharedDatabase();
 }

@@ -126,6 +126,8 @@ class HistoryReader {
   void set_saved(KeyHistory::Saved saved) { history_.saved = std::move(saved); }
   /// Whether the change log is known to have `revision`, and the values that it has replaced.
   bool is_logged(std::int64_t revision) const;
+  /// After change_log(): whether a monitor is adding the cluster's changes to it.
+  bool is_capturing() const { return stored_.segment_interval.has_value(); }
   /// Sentences about the times that the change log covers, and its gaps. Empty: there is no log.
   std::vector<std::string> describe_coverage() const;
   /// A clause: why the monitor's files do not have what history() lacks, or how to read them.

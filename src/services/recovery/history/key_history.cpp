@@ -44,6 +44,10 @@ Result<std::vector<std::size_t>> fingerprints_in(const snapshot::KeyLog& log, st
 
 }  // namespace
 
+std::string cluster_id_flag(ClusterId id) {
+  return id.value == 0 ? std::string() : " --cluster-id=" + to_hex(id);
+}
+
 Result<void> KeyHistory::visit(const etcd::KeyRange& range,
                                const snapshot::KeyLog::Visitor& visit) const {
   std::int64_t visited = 0;

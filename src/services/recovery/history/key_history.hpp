@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/ids.hpp"
 #include "recovery/history/database_file.hpp"
 #include "recovery/history/stored_object.hpp"
 
@@ -22,7 +23,12 @@ struct PrintedCommands {
   std::string ctl_for_files = "etcd-monitor ctl";  ///< with those for the same backups
   std::string source_flags{};                      ///< " --file=backup.db", " --snapshot-dir=saved"
   std::string history_flag{};  ///< " --history=TIME" if the revisions are from before a restore
+  /// " --cluster-id=ID", for the commands that change something. Empty: the ID is unknown.
+  std::string cluster_flag{};
 };
+
+/// Makes a printed command refuse all other clusters.
+std::string cluster_id_flag(ClusterId id);
 
 /// Where a command can read a value again.
 struct ValueSource {
@@ -44,7 +50,8 @@ struct KeyHistory {
   /// What this command has saved of the last part.
   struct Saved {
     std::string path{};
-    std::vector<std::string_view> keys{};  ///< sorted
+    std::vector<std::string_view> keys{};        ///< sorted
+    std::vector<std::int64_t> last_revisions{};  ///< that are saved of each of `keys`
     bool has_failed = false;
   };
 

@@ -11,6 +11,7 @@
 #include "backup/encryption.hpp"
 #include "base/disk_space.hpp"
 #include "base/file_error.hpp"
+#include "base/ids.hpp"
 #include "base/stable_hash.hpp"
 #include "os/permissions.hpp"
 #include "os/temporary_file.hpp"
@@ -44,6 +45,7 @@ struct SavedName {
   SavedKind kind = SavedKind::kSnapshot;
   std::uint64_t cluster_id = 0;
   std::int64_t compact_revision = -1;
+  std::uint64_t id = 0;
   std::string_view ending{};
 };
 
@@ -63,6 +65,7 @@ std::optional<SavedName> parse_saved_name(std::string_view name) {
     if (kind != SavedKind::kSnapshot && !take("-r", parsed.compact_revision, 10)) break;
     if (!name.starts_with('-') || name.find_first_not_of("0123456789abcdef", 1) != kIdDigits + 1)
       break;
+    parsed.id = parse_hex(name.substr(1, kIdDigits)).value_or(0);
     parsed.ending = name.substr(kIdDigits + 1);
     return parsed;
   }
@@ -94,6 +97,34 @@ Result<void> write_values(const os::TemporaryFile& file, std::vector<snapshot::K
   const auto sealed = snapshot::seal_snapshot(file.file(), {.meta_pages = std::move(meta_pages)});
   if (!sealed) return file_error("writing", file.path(), sealed.error());
   return {};
+}
+
+// Replaces the file in one step. `recipients`: empty if it is not encrypted.
+Task<Result<void>> write_saved_file(std::string path, std::vector<snapshot::KeyEntry> entries,
+                                    snapshot::ExcerptFacts facts,
+                                    std::vector<std::string> recipients) {
+  const bool is_encrypted = !recipients.empty();
+  auto plain = os::TemporaryFile::create(path + ".part.");
+  if (!plain) co_return file_error("writing", path, plain.error());
+  if (is_encrypted) plain->hide();
+  const auto done = write_values(*plain, std::move(entries), facts);
+  if (!done) co_return done.error();
+  const auto plain_path = plain->path();
+  auto result = is_encrypted ? os::TemporaryFile::create(path + ".part.") : std::move(plain);
+  if (!result) co_return file_error("writing", path, result.error());
+  if (is_encrypted) {
+    const auto encrypted =
+        co_await backup::encrypt_file(std::move(recipients), plain_path, result->path());
+    if (!encrypted) co_return encrypted.error();
+  }
+  if (const auto error = result->commit(path)) co_return file_error("writing", path, error);
+  co_return Result<void>{};
+}
+
+// In a shared directory, another user must not decide what is written to the cluster.
+Result<void> require_own_file(const std::string& path) {
+  if (!os::belongs_to_other_user(path)) return {};
+  return Error{ErrorCode::kPermissionDenied, path + " belongs to another user"};
 }
 
 // Whether a compaction has removed all changes by which the two could be compared.
@@ -161,11 +192,10 @@ std::string patch_file_name(std::string_view id) {
   return fmt::format("{}{}{}", kPatchFilePrefix, id, kPatchFileSuffix);
 }
 
-SavedHistory::SavedHistory(const MonitorData& monitor, Options options)
-    : monitor_(monitor), options_(std::move(options)) {
+void remove_expired_files(const std::filesystem::path& directory) {
   const auto now = std::filesystem::file_time_type::clock::now();
   std::error_code error;
-  for (const auto& file : std::filesystem::directory_iterator(options_.directory, error)) {
+  for (const auto& file : std::filesystem::directory_iterator(directory, error)) {
     const auto name = file.path().filename().string();
     const auto written = file.last_write_time(error);
     if (error || !(parse_saved_name(name) || is_patch_file_name(name))) continue;
@@ -173,6 +203,11 @@ SavedHistory::SavedHistory(const MonitorData& monitor, Options options)
     if (written < now - kSavedRetention || (is_part && written < now - kPartRetention))
       std::filesystem::remove(file.path(), error);
   }
+}
+
+SavedHistory::SavedHistory(const MonitorData& monitor, Options options)
+    : monitor_(monitor), options_(std::move(options)) {
+  remove_expired_files(options_.directory);
 }
 
 std::vector<SavedHistory::File> SavedHistory::list() const {
@@ -185,7 +220,7 @@ std::vector<SavedHistory::File> SavedHistory::list() const {
     // Release 0.4.0 also left complete snapshots with the ending ".new".
     if (parsed->ending == ".db" || parsed->ending.ends_with(".new") ||
         parsed->ending == kValuesSuffix || parsed->ending == kEncryptedValuesSuffix)
-      files.push_back({file.path().string(), parsed->kind, parsed->compact_revision});
+      files.push_back({file.path().string(), parsed->kind, parsed->compact_revision, parsed->id});
   }
   std::ranges::sort(files, {}, &File::path);
   return files;
@@ -205,9 +240,7 @@ bool SavedHistory::may_have_answer(const File& file, const snapshot::KeyLog& log
 // Null: the file cannot have the answer. That is decided before its checksum, which reads all of
 // it.
 Result<SharedDatabase> SavedHistory::open(const File& file, std::int64_t revision) const {
-  // In a shared directory, another user must not decide what is written to the cluster.
-  if (os::belongs_to_other_user(file.path))
-    return Error{ErrorCode::kPermissionDenied, file.path + " belongs to another user"};
+  if (const auto own = require_own_file(file.path); !own) return own.error();
   ETCDMON_TRY(auto mapping, monitor_.map(file.path));
   const auto log = snapshot::KeyLog::read(mapping.bytes());
   if (log && !may_have_answer(file, *log, revision)) return SharedDatabase();
@@ -288,23 +321,25 @@ void SavedHistory::prepend(std::vector<KeyHistory::Part> files, const Fits& fits
 
 Task<Result<std::string>> SavedHistory::save(Kind kind, std::vector<snapshot::KeyEntry> entries,
                                              snapshot::ExcerptFacts facts,
-                                             std::uint64_t database_bytes) const {
+                                             std::uint64_t database_bytes,
+                                             std::optional<std::uint64_t> id) const {
   auto policy = monitor_.storage_policy();
   const bool is_encrypted = !policy.recipients.empty();
   // Deleted values do not change, but a revert is undone from the revision at which it began.
-  auto id = fnv1a(kind == Kind::kReplaced ? facts.whole_range.key + facts.whole_range.end : "") +
-            static_cast<std::uint64_t>(kind == Kind::kReplaced ? facts.revision : 0);
+  auto sum = fnv1a(kind == Kind::kReplaced ? facts.whole_range.key + facts.whole_range.end : "") +
+             static_cast<std::uint64_t>(kind == Kind::kReplaced ? facts.revision : 0);
   std::uint64_t bytes = 0;
   for (const auto& entry : entries) {
-    id += (fnv1a(entry.key) + std::hash<std::string_view>{}(entry.value)) *
-          (2 * static_cast<std::uint64_t>(entry.revision) + 1);
+    sum += (fnv1a(entry.key) + std::hash<std::string_view>{}(entry.value)) *
+           (2 * static_cast<std::uint64_t>(entry.revision) + 1);
     bytes += entry.key.size() + entry.value.size() + kSavedBytesPerEntry;
   }
   const auto& directory = options_.directory;
-  const auto path = (directory / fmt::format("{}{:x}-r{}-{:016x}{}", prefix_of(kind),
-                                             options_.cluster_id, facts.compact_revision, id,
-                                             is_encrypted ? kEncryptedValuesSuffix : kValuesSuffix))
-                        .string();
+  const auto path =
+      (directory / fmt::format("{}{:x}-r{}-{:016x}{}", prefix_of(kind), options_.cluster_id,
+                               facts.compact_revision, id.value_or(sum),
+                               is_encrypted ? kEncryptedValuesSuffix : kValuesSuffix))
+          .string();
   auto done = make_saved_directory(directory);
   if (!done) co_return done.error();
   std::error_code unknown;
@@ -313,21 +348,38 @@ Task<Result<std::string>> SavedHistory::save(Kind kind, std::vector<snapshot::Ke
                                  .database_bytes = database_bytes,
                                  .min_free = policy.min_free_space});
   if (!done) co_return done.error();
-  auto plain = os::TemporaryFile::create(path + ".part.");
-  if (!plain) co_return file_error("writing", path, plain.error());
-  if (is_encrypted) plain->hide();
-  done = write_values(*plain, std::move(entries), facts);
+  done = co_await write_saved_file(path, std::move(entries), std::move(facts),
+                                   std::move(policy.recipients));
   if (!done) co_return done.error();
-  const auto plain_path = plain->path();
-  auto result = is_encrypted ? os::TemporaryFile::create(path + ".part.") : std::move(plain);
-  if (!result) co_return file_error("writing", path, result.error());
-  if (is_encrypted) {
-    const auto encrypted =
-        co_await backup::encrypt_file(std::move(policy.recipients), plain_path, result->path());
-    if (!encrypted) co_return encrypted.error();
-  }
-  if (const auto error = result->commit(path)) co_return file_error("writing", path, error);
   co_return path;
+}
+
+Task<Result<void>> SavedHistory::shrink(std::string path, std::vector<snapshot::KeyEntry> entries,
+                                        snapshot::ExcerptFacts facts) const {
+  std::vector<std::string> recipients;
+  if (is_encrypted_values_file(path)) {
+    recipients = monitor_.storage_policy().recipients;
+    if (recipients.empty())
+      co_return Error{ErrorCode::kFailedPrecondition, "it is encrypted, and backups are not"};
+  }
+  std::error_code error;
+  const auto written = std::filesystem::last_write_time(path, error);
+  if (error) co_return file_error("reading", path, error);
+  const auto done =
+      co_await write_saved_file(path, std::move(entries), std::move(facts), std::move(recipients));
+  if (done) std::filesystem::last_write_time(path, written, error);
+  co_return done;
+}
+
+std::string SavedHistory::path_of(Kind kind, std::uint64_t id) const {
+  for (const auto& file : list())
+    if (file.kind == kind && file.id == id) return file.path;
+  return {};
+}
+
+Result<SharedDatabase> SavedHistory::open(const std::string& path) const {
+  if (const auto own = require_own_file(path); !own) return own.error();
+  return open_database(monitor_, path);
 }
 
 std::vector<SharedDatabase> SavedHistory::open_deleted_values(const std::string& except) const {

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -38,7 +39,7 @@ class SavedHistory {
     Notes note{};
   };
 
-  /// Deletes the files of all clusters that are more than a week old.
+  /// Calls remove_expired_files().
   SavedHistory(const MonitorData& monitor, Options options);
 
   /// Adds the files that precede the last part of `history`, each at most once. If it has no parts,
@@ -46,10 +47,20 @@ class SavedHistory {
   bool add_to(KeyHistory& history, SavedFiles wanted, const Fits& fits = {});
 
   /// Writes a private file, encrypted if backups are, and returns its path. The same entries give
-  /// the same file. `database_bytes`: see SpaceRequest.
+  /// the same file. `database_bytes`: see SpaceRequest. `id`: for path_of().
   /// Errors: those of grant_space() and encrypt_file(); kPermissionDenied, kNotFound.
   Task<Result<std::string>> save(Kind kind, std::vector<snapshot::KeyEntry> entries,
-                                 snapshot::ExcerptFacts facts, std::uint64_t database_bytes) const;
+                                 snapshot::ExcerptFacts facts, std::uint64_t database_bytes,
+                                 std::optional<std::uint64_t> id = {}) const;
+  /// Leaves only `entries` in a saved file. Its name stays, since printed commands have it, and so
+  /// does the time at which it expires.
+  /// Errors: kFailedPrecondition: it is encrypted, and backups are not; those of encrypt_file().
+  Task<Result<void>> shrink(std::string path, std::vector<snapshot::KeyEntry> entries,
+                            snapshot::ExcerptFacts facts) const;
+  /// Empty: there is no such file.
+  std::string path_of(Kind kind, std::uint64_t id) const;
+  /// Errors: kPermissionDenied; those of open_database().
+  Result<SharedDatabase> open(const std::string& path) const;
   /// The readable files of deleted values that have keys of the scope, except for one path.
   std::vector<SharedDatabase> open_deleted_values(const std::string& except) const;
 
@@ -58,6 +69,7 @@ class SavedHistory {
     std::string path{};
     Kind kind = Kind::kSnapshot;
     std::int64_t compact_revision = -1;  ///< -1: the name does not tell
+    std::uint64_t id = 0;
   };
 
   std::vector<File> list() const;
@@ -69,6 +81,9 @@ class SavedHistory {
   Options options_;
   std::set<std::string> tried_;
 };
+
+/// Deletes the saved files of all clusters that are more than a week old.
+void remove_expired_files(const std::filesystem::path& directory);
 
 /// Of a snapshot or an excerpt.
 snapshot::ExcerptFacts facts_of(const snapshot::KeyLog& log);

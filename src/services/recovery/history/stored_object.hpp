@@ -30,6 +30,8 @@ struct StoredObject {
   std::string scale_target{};         ///< of a HorizontalPodAutoscaler: "Deployment/web"
 
   bool is_owned_pod() const { return kind == "Pod" && !owners.empty(); }
+  /// The API server creates and deletes one with each Service.
+  bool is_ip_address() const { return kind == "IPAddress"; }
 };
 
 /// nullopt: not a Kubernetes object, or encrypted.

@@ -21,8 +21,9 @@ struct NoticedDeletion {
   std::int64_t revision = 0;         ///< at which it was noticed
   /// etcd no longer has `intact_revision`.
   bool is_compacted = false;
-  bool was_saved = false;  ///< its backup is not taken again after it has expired
-  bool is_over = false;    ///< its alert has ended
+  bool was_saved = false;    ///< its backup is not taken again after it has expired
+  bool is_over = false;      ///< its alert has ended
+  std::string cluster_id{};  ///< in hex, of the cluster that has these revisions; empty: unknown
 
   // Only of a mass deletion.
   std::int64_t keys = 0;

@@ -33,6 +33,7 @@ std::string state_key(const std::string& cluster) {
 struct DeletionTracker::Cluster {
   std::string name;
   KeyCounts counts{};
+  std::optional<ClusterId> id{};
   DeletionLog log{};
   bool is_changed = false;  ///< `log`, since it was saved
   bool is_removed = false;
@@ -86,6 +87,7 @@ void DeletionTracker::add(const model::ClusterView& view) {
   const auto found = clusters_.find(view.cluster);
   if (found == clusters_.end() || found->second->is_removed) return;
   auto& cluster = *found->second;
+  if (const auto& id = view.observation.membership.cluster_id) cluster.id = id;
   const auto now = view.observation.at.steady;
   if (parts_.host.is_benchmarked(cluster.name)) cluster.counts.skip_until(now);
   // During an inspection, the next count waits.
@@ -164,7 +166,8 @@ Task<> DeletionTracker::inspect(Cluster& cluster, Fall fall, double limit) {
   if (deletion.percent > limit) record(cluster, deletion);
 }
 
-void DeletionTracker::record(Cluster& cluster, const NoticedDeletion& deletion) {
+void DeletionTracker::record(Cluster& cluster, NoticedDeletion deletion) {
+  if (cluster.id) deletion.cluster_id = to_hex(*cluster.id);
   cluster.is_changed = true;
   if (!cluster.log.add(deletion)) return;
   parts_.host.store_changes(cluster.name);

@@ -82,7 +82,7 @@ class DeletionTracker final : public interfaces::DeletionSource {
   void follow_objects(Cluster& cluster, const model::ClusterView& view);
   void look_for_fall(Cluster& cluster, const model::ClusterView& view);
   Task<> inspect(Cluster& cluster, Fall fall, double limit);
-  void record(Cluster& cluster, const NoticedDeletion& deletion);
+  void record(Cluster& cluster, NoticedDeletion deletion);
   void back_up(Cluster& cluster);
   /// Notes which deletions were saved or compacted, and forgets old ones.
   void follow_recovery(Cluster& cluster);

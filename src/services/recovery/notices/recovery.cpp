@@ -9,6 +9,7 @@
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
 #include "model/texts.hpp"
+#include "recovery/history/key_history.hpp"
 
 namespace etcdmon::recovery {
 
@@ -202,7 +203,9 @@ std::string summary_of(const NoticedDeletion& deletion, std::string_view cluster
 
 std::string ctl_arguments(const NoticedDeletion& deletion) {
   if (deletion.is_mass()) return "deletions";
-  return fmt::format("undelete {} --deletion={}", key_argument(deletion.target), deletion.revision);
+  return fmt::format("undelete {} --deletion={}{}", key_argument(deletion.target),
+                     deletion.revision,
+                     cluster_id_flag(ClusterId{parse_hex(deletion.cluster_id).value_or(0)}));
 }
 
 bool alert_ends(const NoticedDeletion& deletion, std::int64_t keys, WallTime now) {

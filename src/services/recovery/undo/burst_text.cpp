@@ -58,17 +58,18 @@ std::vector<std::string> undo_commands(const PrintedCommands& commands, const Ke
   if (burst.object_deletion != 0) {
     const auto which = burst.is_gap ? fmt::format("--rev={}", burst.first - 1)
                                     : fmt::format("--deletion={}", burst.object_deletion);
-    found.push_back(fmt::format("{} undelete {}{}{} {}", commands.ctl, which, commands.history_flag,
-                                commands.source_flags, target.argument()));
+    found.push_back(fmt::format("{} undelete {}{}{}{} {}", commands.ctl, which,
+                                commands.history_flag, commands.source_flags, commands.cluster_flag,
+                                target.argument()));
   }
   const bool only_deletes = burst.created == burst.keys();
   if (burst.has_revertible_keys && !(only_deletes && !commands.history_flag.empty())) {
     // `revert` has no --file.
     const auto& flags = commands.source_flags;
-    found.push_back(
-        fmt::format("{} revert --from=r{} --to=r{}{}{}{} {}", commands.ctl, burst.first, burst.last,
-                    commands.history_flag, burst.has_new_plain_keys ? " --delete-newer" : "",
-                    flags.starts_with(" --file=") ? "" : flags, burst.scope.argument()));
+    found.push_back(fmt::format(
+        "{} revert --from=r{} --to=r{}{}{}{}{} {}", commands.ctl, burst.first, burst.last,
+        commands.history_flag, burst.has_new_plain_keys ? " --delete-newer" : "",
+        flags.starts_with(" --file=") ? "" : flags, commands.cluster_flag, burst.scope.argument()));
   }
   return found;
 }
@@ -125,8 +126,8 @@ std::vector<std::string> describe_bursts(const PrintedCommands& commands, const 
 }
 
 std::string undelete_removed_command(const PrintedCommands& commands, const KeyTarget& target) {
-  return fmt::format("{} undelete{}{} {}", commands.ctl, commands.history_flag,
-                     commands.source_flags, target.argument());
+  return fmt::format("{} undelete{}{}{} {}", commands.ctl, commands.history_flag,
+                     commands.source_flags, commands.cluster_flag, target.argument());
 }
 
 std::vector<std::string> describe_removed(const PrintedCommands& commands, const KeyTarget& target,

@@ -432,6 +432,53 @@ Task<Result<std::vector<Candidate>>> find_missing_keys(etcd::MemberConnections& 
   co_return missing;
 }
 
+Task<Result<std::vector<std::string_view>>> find_recreated_keys(etcd::MemberConnections& context,
+                                                                const KubernetesRoots& roots,
+                                                                std::span<const Candidate> keys) {
+  std::vector<std::string_view> recreated;
+  const CandidateVisitor compare = [&recreated](const Candidate& each, const wire::KeyValue& live) {
+    if (each.value == live.value()) return;
+    const auto old = read_object(each.value);
+    const auto now = read_object(live.value());
+    if (!old || !now || old->uid != now->uid) recreated.push_back(each.key);
+  };
+  const auto listed = co_await visit_existing(context, roots, keys, false, compare);
+  if (!listed) co_return listed.error();
+  co_return recreated;
+}
+
+Task<Result<std::vector<std::string_view>>> find_superseded(
+    etcd::MemberConnections& context, const UndeletePlan& plan,
+    std::span<const PlannedWrite* const> gone, std::int64_t since) {
+  std::map<std::string_view, std::vector<const PlannedWrite*>> by_folder;
+  for (const auto* const write : gone) {
+    const auto key = write->entry.key;
+    if (write->object() && !write->object()->owners.empty())
+      by_folder[key.substr(0, key.rfind('/') + 1)].push_back(write);
+  }
+  std::vector<std::string_view> superseded;
+  if (by_folder.empty()) co_return superseded;
+  const auto planned = planned_keys(plan);
+  for (const auto& [folder, writes] : by_folder) {
+    std::set<std::string> owners;
+    const LiveVisitor add_owners = [&](const wire::KeyValue& live) {
+      if (live.create_revision() <= since || planned.contains(live.key())) return;
+      if (const auto object = read_object(live.value()))
+        owners.insert(object->owners.begin(), object->owners.end());
+    };
+    const etcd::GetOptions options{.range = etcd::KeyRange::prefix(std::string(folder))};
+    const auto listed = co_await visit_live_keys(context, options, add_owners);
+    if (!listed) co_return listed.error();
+    const auto has_new_object = [&owners](const std::string& uid) { return owners.contains(uid); };
+    for (const auto* const write : writes) {
+      if (std::ranges::any_of(write->object()->owners, has_new_object))
+        superseded.push_back(write->entry.key);
+    }
+  }
+  std::ranges::sort(superseded);
+  co_return superseded;
+}
+
 Task<Result<UndeletePlan>> plan_undelete(etcd::MemberConnections& context,
                                          const KeyHistory& history, const Selection& selection) {
   if (!selection.namespace_key.empty()) {

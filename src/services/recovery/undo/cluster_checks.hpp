@@ -23,4 +23,17 @@ Task<Result<std::vector<Candidate>>> find_missing_keys(etcd::MemberConnections& 
                                                        const KubernetesRoots& roots,
                                                        std::span<const Candidate> keys);
 
+/// Those of `keys` that the cluster has with another value, or as another Kubernetes object.
+/// `keys`: sorted. Cost: the values in their range. Errors: those of Kv.
+Task<Result<std::vector<std::string_view>>> find_recreated_keys(etcd::MemberConnections& context,
+                                                                const KubernetesRoots& roots,
+                                                                std::span<const Candidate> keys);
+
+/// The sorted keys of those objects in `gone` whose owner has got another object of the same
+/// resource after the revision `since`, which `plan` has not written. Cost: the values of those
+/// resources in their namespaces. Errors: those of Kv.
+Task<Result<std::vector<std::string_view>>> find_superseded(
+    etcd::MemberConnections& context, const UndeletePlan& plan,
+    std::span<const PlannedWrite* const> gone, std::int64_t since);
+
 }  // namespace etcdmon::recovery

@@ -67,6 +67,9 @@ DatabaseRoom judge_room(const etcd::ClusterState& state, std::int64_t growth) {
     }
     const auto quota = is_known ? member.db_size_quota : kDefaultQuotaBytes;
     const auto needed = room_needed(growth, quota);
+    // With a margin, so that the cluster is not full again at once.
+    room.needs_compaction |= !is_known || member.db_size_in_use == 0 ||
+                             member.db_size_in_use + needed > quota - quota / 5;
     if (!member.up || member.db_size + needed < quota) continue;
     (is_known ? room.shortage : room.danger) = fmt::format(
         "the keys need up to {}, but the database of {} already uses {} of {} quota of {}",
@@ -76,16 +79,25 @@ DatabaseRoom judge_room(const etcd::ClusterState& state, std::int64_t growth) {
   return room;
 }
 
-std::vector<std::string> steps_to_make_room(const etcd::ClusterState& state, const std::string& ctl,
+std::vector<std::string> steps_to_make_room(const etcd::ClusterState& state,
+                                            const DatabaseRoom& room,
+                                            const PrintedCommands& commands,
                                             std::int64_t revision) {
+  const auto& ctl = commands.ctl;
   std::vector<std::string> lines{
-      "To make room, run these with the root role, then repeat undelete:"};
-  if (revision > 0) lines.push_back(fmt::format("  {} compaction {} --physical", ctl, revision));
+      "To make room, run these with the root role, then repeat this command:"};
+  const bool compacts = revision > 0 && room.needs_compaction;
+  if (compacts) {
+    lines.push_back(
+        fmt::format("  {} compaction {} --physical{}", ctl, revision, commands.cluster_flag));
+  }
   lines.push_back(fmt::format("  {} defrag --cluster", ctl));
   if (state.has_alarm(model::AlarmType::kNospace))
     lines.push_back(fmt::format("  {} alarm disarm", ctl));
+  if (compacts)
+    lines.emplace_back("The compaction also discards the old values of all other keys.");
   lines.emplace_back(
-      "If that is not enough, undelete fewer keys or raise etcd's --quota-backend-bytes.");
+      "If that is not enough, select fewer keys or raise etcd's --quota-backend-bytes.");
   return lines;
 }
 

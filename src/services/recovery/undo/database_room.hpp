@@ -19,14 +19,16 @@ struct DatabaseRoom {
   std::string shortage{};              ///< why nothing may be written; empty: no known reason
   std::string danger{};                ///< the writes do not fit if an unknown quota is the default
   std::vector<std::string> unknown{};  ///< a note for each member that could not be checked
+  bool needs_compaction = false;       ///< a defragmentation alone may not free enough
 };
 
 /// One member that exceeds its quota stops the writes of the whole cluster.
 DatabaseRoom judge_room(const etcd::ClusterState& state, std::int64_t growth);
 
-/// For people. `ctl`: the command with its connection flags. `revision`: up to which the history
-/// can be compacted; 0: there is nothing to compact.
-std::vector<std::string> steps_to_make_room(const etcd::ClusterState& state, const std::string& ctl,
-                                            std::int64_t revision);
+/// For people. `revision`: up to which the history can be compacted; 0: there is nothing to
+/// compact.
+std::vector<std::string> steps_to_make_room(const etcd::ClusterState& state,
+                                            const DatabaseRoom& room,
+                                            const PrintedCommands& commands, std::int64_t revision);
 
 }  // namespace etcdmon::recovery

@@ -84,7 +84,7 @@ std::string undelete_command(const PrintedCommands& commands, const KeyTarget& t
   const auto [word, is_prefix] = argument_for(target, deletion);
   auto options = fmt::format("--deletion={}", deletion.first);
   if (is_prefix && !word.empty() && !word.ends_with('/')) options += " --prefix";
-  options += commands.history_flag + commands.source_flags;
+  options += commands.history_flag + commands.source_flags + commands.cluster_flag;
   if (word.empty()) return fmt::format("{} undelete {}", commands.ctl, options);
   return fmt::format("{} undelete {} {}", commands.ctl, key_argument(word), options);
 }

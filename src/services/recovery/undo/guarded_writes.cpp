@@ -71,9 +71,7 @@ void settle_entries(const wire::TxnResponse& reply, PendingEntries& pending, Wri
         (found.empty() ? 0 : found[0].mod_revision()) == write->seen_revision) {
       unchanged.push_back(write);
     } else if (reply.succeeded() || is_as_planned) {
-      // It is unknown when a transaction whose response was lost has been applied.
-      if (result.written.empty())
-        result.first_revision = reply.succeeded() ? reply.header().revision() : 1;
+      if (reply.succeeded()) result.confirmed.push_back({write, reply.header().revision()});
       result.written.push_back(write->entry.key);
     } else {
       result.changed.push_back(write->entry);
@@ -91,10 +89,21 @@ Task<Result<void>> find_deleted_again(etcd::MemberConnections& context, const Un
   co_await async::sleep_for(plan.recheck_after);
   const auto missing = co_await find_missing_keys(context, roots, keys);
   if (!missing) co_return missing.error();
-  for (const auto& each : *missing) result.deleted_again.push_back(each.key);
-  std::erase_if(result.written, [&result](std::string_view key) {
-    return std::ranges::binary_search(result.deleted_again, key);
-  });
+  const auto is_missing = [&missing](std::string_view key) {
+    return std::ranges::binary_search(*missing, key, {}, &Candidate::key);
+  };
+  std::erase_if(result.written, is_missing);
+  std::vector<const PlannedWrite*> gone;
+  for (const auto& write : plan.writes)
+    if (is_missing(write.entry.key)) gone.push_back(&write);
+  const auto since = result.confirmed.empty() ? result.revision : result.confirmed[0].revision;
+  auto superseded = co_await find_superseded(context, plan, gone, since);
+  if (!superseded) co_return superseded.error();
+  result.superseded = *std::move(superseded);
+  for (const auto& each : *missing) {
+    if (!std::ranges::binary_search(result.superseded, each.key))
+      result.deleted_again.push_back(each.key);
+  }
   co_return Result<void>{};
 }
 

@@ -15,12 +15,21 @@ namespace etcdmon::recovery {
 
 /// What has happened so far; also valid after an error.
 struct WrittenKeys {
+  struct Confirmed {
+    const PlannedWrite* write = nullptr;
+    std::int64_t revision = 0;  ///< of its transaction
+  };
+
   std::vector<std::string_view> written{};
+  /// Those of them that etcd has confirmed, oldest first. The others were found with the planned
+  /// value: a response was lost, or another client has written the same.
+  std::vector<Confirmed> confirmed{};
   std::vector<KeyVersion> changed{};              ///< by another client in the meantime
   std::vector<std::string_view> too_large{};      ///< for one request to this cluster
   std::vector<std::string_view> deleted_again{};  ///< right after they were written
-  std::int64_t first_revision = 0;  ///< none of them was written earlier; 0: none was written
-  std::int64_t revision = 0;        ///< of the cluster after the last transaction
+  /// Objects that a controller has deleted again, and replaced with one of its own.
+  std::vector<std::string_view> superseded{};
+  std::int64_t revision = 0;  ///< of the cluster after the last transaction
 };
 
 inline constexpr const char* kExceedsRequestLimit =

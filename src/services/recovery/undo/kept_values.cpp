@@ -86,6 +86,13 @@ void remove_contained_files(const HistoryReader& reader, const std::string& path
   }
 }
 
+void warn_of_unsaved_values(const HistoryReader& reader, const Error& error) {
+  reader.options().note(
+      fmt::format("Warning: the old values are not saved, so etcd's next compaction removes "
+                  "them: {}. --snapshot-dir selects another directory.",
+                  error.message));
+}
+
 // Returns the path of the file; empty: it could not be written.
 Task<std::string> save_keys(HistoryReader& reader, SavedHistory::Kind kind, Result<KeptKeys> kept,
                             etcd::KeyRange whole_range) {
@@ -108,12 +115,12 @@ Task<std::string> save_keys(HistoryReader& reader, SavedHistory::Kind kind, Resu
   if (path) {
     if (kind == SavedHistory::Kind::kDeleted) remove_contained_files(reader, *path, entries);
     saved.path = *path;
-    for (const auto& each : *kept) saved.keys.push_back(each.first);
+    for (const auto& [key, revision] : *kept) {
+      saved.keys.push_back(key);
+      saved.last_revisions.push_back(revision);
+    }
   } else {
-    reader.options().note(
-        fmt::format("Warning: the old values are not saved, so etcd's next compaction removes "
-                    "them: {}. --snapshot-dir selects another directory.",
-                    path.error().message));
+    warn_of_unsaved_values(reader, path.error());
   }
   reader.set_saved(std::move(saved));
   co_return path.value_or(std::string());
@@ -124,29 +131,138 @@ std::string note_on_deleted_values(const std::string& path) {
                      printable_line(path));
 }
 
+void note_replaced_values(const HistoryReader& reader, const std::string& path) {
+  reader.options().closing_note(
+      fmt::format("The replaced values are saved in {} for 7 days.", printable_line(path)));
+}
+
+// Returns the path of the file; empty: it could not be written.
+Task<std::string> save_record(const HistoryReader& reader, const RevertRecord& record) {
+  constexpr auto kKind = SavedHistory::Kind::kReplaced;
+  const auto id = record.id();
+  if (auto known = reader.saved()->path_of(kKind, id.checksum); !known.empty()) co_return known;
+  const auto& cluster = reader.history().newest().base();
+  // Without a whole range, other commands do not mistake it for a state of the cluster.
+  snapshot::ExcerptFacts facts{
+      .revision = id.last(),
+      .compact_revision = std::min(cluster.compact_revision(), id.first() - 1)};
+  auto entries = record.entries();
+  const auto path = co_await reader.saved()->save(kKind, std::move(entries), std::move(facts),
+                                                  cluster.size(), id.checksum);
+  if (!path) warn_of_unsaved_values(reader, path.error());
+  co_return path.value_or(std::string());
+}
+
+// Whether the change log has the replaced values, and is getting the writes.
+bool is_record_logged(HistoryReader& reader, const RevertRecord& record) {
+  reader.set_answered();
+  if (!reader.change_log() || !reader.is_capturing()) return false;
+  std::int64_t newest = 0;
+  for (const auto& each : record.writes)
+    if (each.before) newest = std::max(newest, each.before->revision);
+  return reader.is_logged(newest) || reader.is_logged(reader.history().newest().revision());
+}
+
 struct FileOfValues {
   std::string path{};
-  std::vector<std::string_view> keys{};  ///< sorted
+  const snapshot::KeyLog* log = nullptr;  ///< has its entries, and maybe more
+  KeptKeys keys{};
 };
 
-// nullopt: the file has no key of the selection.
-Task<std::optional<bool>> is_restored(etcd::MemberConnections& cluster, const FileOfValues& file,
-                                      const Selection& selection, const UndeletePlan& plan) {
-  const auto has = [&file](std::string_view key) {
-    return std::ranges::binary_search(file.keys, key);
-  };
-  if (std::ranges::none_of(selection.keys, has, &Candidate::key)) co_return std::nullopt;
-  if (std::ranges::any_of(plan.different, has, &DifferentKey::key)) co_return false;
-  std::set<std::string_view> unwanted;
+// The keys whose values the user may still want. nullopt: the cluster cannot be read.
+Task<std::optional<std::set<std::string_view>>> find_unrestored(etcd::MemberConnections& cluster,
+                                                                const FileOfValues& file,
+                                                                const Selection& selection,
+                                                                const UndeletePlan& plan) {
+  std::set<std::string_view> unrestored;
+  std::set<std::string_view> decided;
+  for (const auto& each : plan.different) unrestored.insert(each.key);
   for (const auto& each : plan.left_out) {
-    if (each.kind != LeftOutKey::Kind::kIntended && has(each.key)) co_return false;
-    unwanted.insert(each.key);
+    if (each.kind != LeftOutKey::Kind::kIntended) unrestored.insert(each.key);
+    decided.insert(each.key);
   }
-  std::vector<Candidate> wanted;
-  for (const auto key : file.keys)
-    if (!unwanted.contains(key)) wanted.push_back(Candidate{{.key = key}});
-  const auto missing = co_await find_missing_keys(cluster, selection.roots, wanted);
-  co_return missing && missing->empty();
+  std::erase_if(unrestored, [&file](std::string_view key) { return !file.keys.contains(key); });
+  std::vector<Candidate> others;
+  for (const auto& each : file.keys)
+    if (!decided.contains(each.first)) others.push_back(Candidate{{.key = each.first}});
+  const auto missing = co_await find_missing_keys(cluster, selection.roots, others);
+  if (!missing) co_return std::nullopt;
+  for (const auto& each : *missing) unrestored.insert(each.key);
+  // The plan has not compared these, and a client may have created them with other values.
+  std::erase_if(others, [&](const Candidate& each) {
+    return unrestored.contains(each.key) ||
+           std::ranges::binary_search(selection.keys, each.key, {}, &Candidate::key);
+  });
+  const auto read = file.log->visit(etcd::KeyRange::all(), [&](const snapshot::KeyEntry& entry) {
+    const auto key = std::ranges::lower_bound(others, entry.key, {}, &Candidate::key);
+    if (key != others.end() && key->key == entry.key && !entry.is_deletion &&
+        entry.revision <= file.keys.at(entry.key))
+      key->value = entry.value;
+  });
+  const auto recreated = co_await find_recreated_keys(cluster, selection.roots, others);
+  if (!read || !recreated) co_return std::nullopt;
+  unrestored.insert(recreated->begin(), recreated->end());
+  co_return unrestored;
+}
+
+// The entries of `keys`, and of what a later run finds and checks them by: namespaces, definitions
+// and owners.
+Result<std::vector<snapshot::KeyEntry>> entries_to_keep(const FileOfValues& file,
+                                                        const KubernetesRoots& roots,
+                                                        std::set<std::string_view> keys) {
+  std::vector<snapshot::KeyEntry> entries;
+  std::map<std::string, std::string_view> by_uid;
+  std::multimap<std::string_view, std::string> owners;
+  const auto done = file.log->visit(etcd::KeyRange::all(), [&](const snapshot::KeyEntry& entry) {
+    const auto saved = file.keys.find(entry.key);
+    if (saved == file.keys.end() || entry.revision > saved->second) return;
+    entries.push_back(entry);
+    const auto path = roots.path_of(entry.key);
+    if (path.is_parent()) keys.insert(entry.key);
+    const auto object = path.prefix.empty() ? std::nullopt : read_object(entry.value);
+    if (!object) return;
+    by_uid.emplace(object->uid, entry.key);
+    for (const auto& uid : object->owners) owners.emplace(entry.key, uid);
+  });
+  if (!done) return done.error();
+  for (std::size_t known = 0; std::exchange(known, keys.size()) != keys.size();) {
+    for (const auto& [key, uid] : owners) {
+      const auto owner = by_uid.find(uid);
+      if (owner != by_uid.end() && keys.contains(key)) keys.insert(owner->second);
+    }
+  }
+  std::erase_if(entries, [&keys](const auto& entry) { return !keys.contains(entry.key); });
+  return entries;
+}
+
+// Returns a note about what is left of the file; empty: nothing.
+Task<std::string> shrink_or_remove(etcd::MemberConnections& cluster, const SavedHistory& saved,
+                                   const FileOfValues& file, const Selection& selection,
+                                   const UndeletePlan& plan) {
+  const auto name = printable_line(file.path);
+  const auto unrestored = co_await find_unrestored(cluster, file, selection, plan);
+  Result<void> done = Error{ErrorCode::kUnavailable, "the cluster cannot be read"};
+  if (unrestored && unrestored->empty()) {
+    std::error_code error;
+    std::filesystem::remove(file.path, error);
+    if (!error) co_return std::string();
+    done = Error{ErrorCode::kUnavailable, error.message()};
+  } else if (unrestored && unrestored->size() == file.keys.size()) {
+    done = {};
+  } else if (unrestored) {
+    auto entries = entries_to_keep(file, selection.roots, *unrestored);
+    auto facts = facts_of(*file.log);
+    if (!entries) done = entries.error();
+    if (entries) done = co_await saved.shrink(file.path, *std::move(entries), std::move(facts));
+  }
+  if (!done) {
+    co_return fmt::format(
+        "Warning: the restored values were not removed from {}: {}. Delete that file if you do "
+        "not need it.",
+        name, done.error().message);
+  }
+  co_return fmt::format("Deleted values that were not restored ({}) stay in {} for up to 7 days.",
+                        key_count(unrestored->size()), name);
 }
 
 }  // namespace
@@ -187,11 +303,42 @@ Task<> keep_reverted_keys(HistoryReader& reader, const KeyTarget& target, const 
   auto range = is_whole ? keys.range : etcd::KeyRange();
   const auto path =
       co_await save_keys(reader, SavedHistory::Kind::kReplaced, std::move(kept), std::move(range));
-  if (path.empty()) co_return;
-  reader.options().closing_note(
-      fmt::format("The values from before the revert are saved in {}. Delete that file when you no "
-                  "longer need to undo the revert.",
-                  printable_line(path)));
+  if (!path.empty()) note_replaced_values(reader, path);
+}
+
+Task<> keep_undone_record(HistoryReader& reader, const RevertRecord& record) {
+  if (reader.saved() == nullptr) co_return;
+  const auto path = co_await save_record(reader, record);
+  reader.set_saved({.path = path, .has_failed = path.empty()});
+  if (!path.empty()) note_replaced_values(reader, path);
+}
+
+Task<> keep_only_record(HistoryReader& reader, const RevertRecord& record, bool is_complete) {
+  const auto earlier = reader.history().saved;
+  if (reader.saved() == nullptr || earlier.has_failed) co_return;
+  std::string path;
+  if (!record.writes.empty() && !is_record_logged(reader, record)) {
+    path = co_await save_record(reader, record);
+    if (path.empty()) co_return;
+  }
+  std::error_code error;
+  if (is_complete) std::filesystem::remove(earlier.path, error);
+  if (!is_complete || error) co_return;
+  reader.options().closing_note("");
+  if (!path.empty()) note_replaced_values(reader, path);
+}
+
+Result<SharedDatabase> open_revert_record(HistoryReader& reader, const RevertId& id) {
+  if (id.first() > reader.history().newest().compact_revision()) return SharedDatabase();
+  const auto path = reader.saved()->path_of(SavedHistory::Kind::kReplaced, id.checksum);
+  if (!path.empty()) {
+    auto file = reader.saved()->open(path);
+    if (file) return file;
+    reader.options().note("Warning: a saved file is not used: " + file.error().message);
+  }
+  const auto added = reader.add_changes({{id.first() - 1, id.last()}, NeededChanges::kAll});
+  if (!added) return added.error();
+  return SharedDatabase();
 }
 
 Task<> remove_restored_values(etcd::MemberConnections& cluster, const HistoryReader& reader,
@@ -199,27 +346,28 @@ Task<> remove_restored_values(etcd::MemberConnections& cluster, const HistoryRea
   if (reader.saved() == nullptr) co_return;
   // Without the secret key, this run's own file cannot be opened.
   const auto& own = reader.history().saved;
-  std::vector<FileOfValues> files{{own.path, own.keys}};
+  std::vector<FileOfValues> files{{own.path, &reader.history().newest().base()}};
+  for (std::size_t i = 0; i < own.keys.size(); ++i)
+    files[0].keys.emplace(own.keys[i], own.last_revisions[i]);
   const auto others = reader.saved()->open_deleted_values(own.path);
   for (const auto& other : others) {
-    std::set<std::string_view> keys;
-    const auto add = [&keys](const snapshot::KeyEntry& entry) { keys.insert(entry.key); };
-    if (other->log.visit(etcd::KeyRange::all(), add))
-      files.push_back({other->name, {keys.begin(), keys.end()}});
+    FileOfValues file{other->name, &other->log.base()};
+    const auto add = [&file](const snapshot::KeyEntry& entry) {
+      file.keys[entry.key] = entry.revision;
+    };
+    if (other->log.visit(etcd::KeyRange::all(), add)) files.push_back(std::move(file));
   }
-  std::string note;
+  std::string notes;
   for (const auto& file : files) {
-    const auto is_done = co_await is_restored(cluster, file, selection, plan);
-    if (file.path.empty() || (!is_done && file.path != own.path)) continue;
-    std::error_code error;
-    if (is_done.value_or(false)) std::filesystem::remove(file.path, error);
-    if (is_done.value_or(false) && !error) continue;
-    note += fmt::format(
-        "{}{} has deleted values that were not restored. Delete that file if you "
-        "do not need them.",
-        note.empty() ? "" : "\n", printable_line(file.path));
+    const auto has = [&file](std::string_view key) { return file.keys.contains(key); };
+    const bool is_selected = std::ranges::any_of(selection.keys, has, &Candidate::key);
+    if (file.path.empty() || (!is_selected && file.path != own.path)) continue;
+    auto note = note_on_deleted_values(file.path);
+    if (is_selected)
+      note = co_await shrink_or_remove(cluster, *reader.saved(), file, selection, plan);
+    if (!note.empty()) notes += (notes.empty() ? "" : "\n") + note;
   }
-  reader.options().closing_note(note);
+  reader.options().closing_note(notes);
 }
 
 }  // namespace etcdmon::recovery

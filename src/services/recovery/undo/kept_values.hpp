@@ -3,7 +3,7 @@
 #pragma once
 
 #include "recovery/history/history_reader.hpp"
-#include "recovery/undo/revert_plan.hpp"
+#include "recovery/undo/revert_record.hpp"
 
 namespace etcdmon::recovery {
 
@@ -16,11 +16,19 @@ Task<> keep_deleted_values(HistoryReader& reader, const KeyTarget& target,
 /// The same, if the deleted keys were not looked up yet.
 Task<> keep_deleted_values(HistoryReader& reader, const KeyTarget& target);
 
-/// Saves the keys of the target, so that a revert can be finished and undone.
+/// Before a revert: saves the keys of the target, so that an interrupted run can be finished.
 Task<> keep_reverted_keys(HistoryReader& reader, const KeyTarget& target, const RevertPlan& plan);
+/// The same before `record` is undone.
+Task<> keep_undone_record(HistoryReader& reader, const RevertRecord& record);
+/// After either of them has written: saves what undoes `record`, unless the change log has it.
+/// `is_complete`: the file from before the writes is no longer needed.
+Task<> keep_only_record(HistoryReader& reader, const RevertRecord& record, bool is_complete);
+/// If etcd has compacted the revert: its file, or else null, with the change log added to the
+/// reader. Errors: those of HistoryReader.
+Result<SharedDatabase> open_revert_record(HistoryReader& reader, const RevertId& id);
 
-/// After `undelete`: removes the files with keys of the selection if the cluster has all their keys
-/// again. Cost: the names of those keys.
+/// After `undelete`: in the files with keys of the selection, leaves only the values that did not
+/// come back, and removes a file that has none. Cost: the names of their keys.
 Task<> remove_restored_values(etcd::MemberConnections& cluster, const HistoryReader& reader,
                               const Selection& selection, const UndeletePlan& plan);
 

@@ -38,11 +38,6 @@ bool is_secret_value(std::string_view key, std::string_view value) {
   return etcd::is_secret(stored);
 }
 
-bool have_same_content(const KeyEntry* one, const KeyEntry* other) {
-  if (one == nullptr || other == nullptr) return one == other;
-  return one->lease == other->lease && one->value == other->value;
-}
-
 std::string command_to_print(const KeyEntry& then, const RevertOptions& options) {
   return fmt::format("{} {} --at=r{}{}{} {}", options.ctl,
                      read_object(then.value) ? "decode" : "get", options.revision,
@@ -134,6 +129,9 @@ ChangedObject changed_object(const KeyEntry& then, const KeyEntry& now, ObjectPa
   object.command = command("values", std::exchange(patch.values, {}), object.is_secret);
   if (!patch.ownership.empty())
     object.command += " && " + command("managers", std::exchange(patch.ownership, {}), false);
+  // The files may have the values of a Secret.
+  if (!object.files.empty()) object.command += " && rm";
+  for (const auto& file : object.files) object.command += " " + shell_word(file.first.string());
   object.patch = std::move(patch);
   return object;
 }
@@ -344,6 +342,11 @@ std::string line_of_write(const PlannedWrite& write) {
 
 }  // namespace
 
+bool have_same_content(const KeyEntry* one, const KeyEntry* other) {
+  if (one == nullptr || other == nullptr) return one == other;
+  return one->lease == other->lease && one->value == other->value;
+}
+
 void RevertPlan::add(const KeyEntry* then, const KeyEntry* now, const KubernetesRoots& roots,
                      const RevertOptions& options) {
   const bool is_object = belongs_to_kubernetes(then, roots) || belongs_to_kubernetes(now, roots);
@@ -459,8 +462,8 @@ std::vector<std::string> describe(const RevertPlan& plan, std::string_view targe
                     key_count(plan.lose_lease)));
   }
   if (!plan.changed_again.empty()) {
-    lines.push_back(fmt::format("Will keep {} that changed again after the period:",
-                                key_count(plan.changed_again.size())));
+    lines.push_back(fmt::format("Will keep {} that changed again after {}:",
+                                key_count(plan.changed_again.size()), plan.undone));
   }
   append_limited(lines, plan.changed_again.size(), max_keys, [&plan](std::size_t i) {
     const auto& [key, revision] = plan.changed_again[i];

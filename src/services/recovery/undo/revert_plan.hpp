@@ -20,7 +20,7 @@ struct RevertOptions {
   bool deletes_newer = false;
   std::string history_flag{};  ///< as in PrintedCommands, for that revision
   std::string ctl{};           ///< the program with its flags, for printed commands
-  std::string source_flags{};  ///< with which `undelete` finds the same snapshots
+  std::string source_flags{};  ///< with which `undelete` finds the same cluster and snapshots
   std::filesystem::path patch_directory{};
   /// Of a key that was deleted in the period and is missing now: whether it was written in between.
   std::function<bool(std::string_view key)> was_written_later{};
@@ -43,7 +43,7 @@ struct ChangedObject {
   std::map<std::filesystem::path, std::string> files{};
 };
 
-/// A key that was changed in the period, and again after it.
+/// A key that was changed in the period or by a revert, and again after it.
 struct LaterChange {
   std::string_view key{};
   std::int64_t revision = 0;  ///< of its last change; 0: it is deleted
@@ -58,7 +58,8 @@ struct RevertPlan {
   std::vector<ChangedObject> objects{};
   std::vector<std::string_view> newer{};  ///< keys that were created since, and stay
   std::size_t unchanged = 0;
-  std::size_t lose_lease = 0;  ///< writes that detach a key from its lease
+  std::size_t lose_lease = 0;              ///< writes that detach a key from its lease
+  std::string_view undone = "the period";  ///< what `changed_again` came after
 
   /// Call it for each key in order. nullptr: the key does not exist at that time.
   void add(const snapshot::KeyEntry* then, const snapshot::KeyEntry* now,
@@ -82,6 +83,9 @@ struct RevertStates {
   const JoinedLog* end;  ///< of the period; nullptr: all changes since `then` are reverted
   const JoinedLog& now;
 };
+
+/// nullptr: the key does not exist.
+bool have_same_content(const snapshot::KeyEntry* one, const snapshot::KeyEntry* other);
 
 Result<RevertPlan> plan_revert(const RevertStates& states, const KeyTarget& target,
                                RevertOptions options);

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 #include <gtest/gtest.h>
 
+#include "recovery/undo/revert_record.hpp"
 #include "recovery/undo/value_difference.hpp"
 
 namespace etcdmon::recovery {
@@ -30,6 +31,23 @@ std::string outcome_of(const RevertPlan& plan) {
   if (plan.unchanged > 0) return "unchanged";
   if (plan.unreverted() == 0) return "left alone";
   return "blocked: " + plan.left_out[0].command;
+}
+
+TEST(RevertId, NamesOnlyTheRevisionsOfTheRevert) {
+  RevertRecord record;
+  for (const auto revision : {7, 9, 10, 10, 11})
+    record.writes.push_back({.after = {.key = "/k", .revision = revision}});
+  const auto text = record.id().to_string();
+  EXPECT_TRUE(text.starts_with("r7,r9-r11@")) << text;
+  const auto id = RevertId::parse(text);
+  ASSERT_TRUE(id);
+  EXPECT_EQ(id->checksum, record.id().checksum);
+  for (std::int64_t revision = 6; revision <= 12; ++revision)
+    EXPECT_EQ(id->has(revision), revision == 7 || (revision >= 9 && revision <= 11)) << revision;
+  for (const auto* const wrong :
+       {"", "r7", "@0123abcd", "7@0123abcd", "r7@0123", "r7@0123abcx", "r9,r7@0123abcd",
+        "r9-r7@0123abcd", "r7-@0123abcd", "r0@0123abcd"})
+    EXPECT_FALSE(RevertId::parse(wrong)) << wrong;
 }
 
 TEST(RevertPlan, WritesOnlyPlainKeysAndNeverInventsALease) {

@@ -64,10 +64,11 @@ std::string command_to_read(const PrintedCommands& commands, const ValueSource& 
 
 std::string command_to_undelete(const KeyHistory& history, const KeyVersion& old) {
   const auto source = history.source_of(old.key);
-  return fmt::format("{} undelete {} {}--rev={}{}", history.commands.ctl, key_argument(old.key),
+  return fmt::format("{} undelete {} {}--rev={}{}{}", history.commands.ctl, key_argument(old.key),
                      source.file.empty() ? "" : "--file=" + shell_word(source.file) + ' ',
                      std::max(old.revision, source.compact_revision),
-                     source.file.empty() ? history.commands.history_flag : "");
+                     source.file.empty() ? history.commands.history_flag : "",
+                     history.commands.cluster_flag);
 }
 
 DifferentKey DifferentKey::of(const KeyVersion& old, const KeyHistory& history) {
@@ -90,6 +91,8 @@ void UndeletePlan::add(const Candidate& candidate, const KubernetesRoots& roots,
     return leave_out(Kind::kIntended, "The key had a lease, and would never expire without it");
   if (object && object->is_owned_pod())
     return leave_out(Kind::kIntended, "The pod has an owner, which creates a new one");
+  if (object && object->is_ip_address() && candidate.deleted_at != 0)
+    return leave_out(Kind::kIntended, "Kubernetes creates the IPAddress of a Service itself");
   if (object && object->is_terminating && candidate.deleted_at == 0)
     return leave_out(Kind::kIntended, "The object was already being deleted at that revision");
   if (candidate.revision == 0 || (object && object->is_terminating)) {

@@ -213,7 +213,20 @@ TEST(DatabaseRoom, TheFullestMemberDecides) {
 TEST(DatabaseRoom, AnAlarmMustBeDisarmedLast) {
   const etcd::ClusterState state{.alarms = {{MemberId{1}, model::AlarmType::kNospace}}};
   EXPECT_NE(judge_room(state, 1).shortage, "");
-  EXPECT_EQ(steps_to_make_room(state, "ctl", 7).at(3), "  ctl alarm disarm");
+  EXPECT_EQ(steps_to_make_room(state, {.needs_compaction = true}, {.ctl = "ctl"}, 7).at(3),
+            "  ctl alarm disarm");
+}
+
+TEST(DatabaseRoom, AdvisesACompactionOnlyIfADefragmentationMayNotBeEnough) {
+  const std::string compaction = "  ctl compaction 7 --physical --cluster-id=c1";
+  for (const auto& [in_use, step] : {std::pair<std::int64_t, std::string>(0, compaction),
+                                     {900, compaction},
+                                     {100, "  ctl defrag --cluster"}}) {
+    const etcd::ClusterState state{
+        .members = {{.up = true, .db_size = 990, .db_size_in_use = in_use, .db_size_quota = 1000}}};
+    const PrintedCommands commands{.ctl = "ctl", .cluster_flag = " --cluster-id=c1"};
+    EXPECT_EQ(steps_to_make_room(state, judge_room(state, 50), commands, 7).at(1), step) << in_use;
+  }
 }
 
 TEST(StoredObject, SkippedFieldsAreValidatedAndDoNotHideOthers) {
