@@ -29,6 +29,7 @@ constexpr std::string_view kCtlClusterHelp =
     "      --cluster=name       the cluster, if the file has several; an unknown name is looked\n"
     "                           up in /etc/etcd-monitor/config.yaml. Without a name, it is\n"
     "                           etcdctl's flag for all members\n"
+    "      --cluster-name text  the same, also for a name such as 1 or true\n"
     "      --password-file file the monitor's flag of this name\n"
     "\nTo read the backups of a monitor that has no configuration file:\n\n"
     "      --backup-directory dir  the monitor's flag of this name\n";
