@@ -13,7 +13,7 @@ from typing import Any
 ANSWERS = """
     Acknowledgements AlertHistory AlertStory Alerts Anomalies Backups Channels ClusterStatus Clusters Configuration CreatedSilence
     CurrentMetrics DeadLetters Deliveries Events Explanation Health HistoryStatus IncidentStory Incidents KeyUsage Leader LoginLink
-    MaintenanceList MaintenancePlan Me Members MetricHistory Monitors Peers Permissions Problem RepairPlans RepairStop
+    Losses MaintenanceList MaintenancePlan Me Members MetricHistory Monitors Peers Permissions Problem RepairPlans RepairStop
     Repairs Rules Setup Silences Trial WhatIf WriteHistory""".split()
 
 # Texts that are parsed, compared or copied, and so keep their line breaks and control characters.

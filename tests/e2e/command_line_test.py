@@ -82,6 +82,7 @@ TABLE: Dict[str, Row] = {
     "history prefixes": Row(cluster=True, runs=False),
     "history writes": Row(cluster=True),
     "history status": Row(),
+    "incident accept-loss": Row("0a1b2c3d --yes", runs=False),
     "incident ack": Row("{incident} --comment=mine"),
     "incident list": Row(cluster=True),
     "incident note": Row("{incident} --reason=seen"),

@@ -28,6 +28,7 @@ METHODS = ("get", "post", "put", "delete", "patch")
 # Without authentication these answer with an error; access_test.cpp tests them.
 LOGIN_ROUTES = ("/auth/login", "/auth/callback", "/auth/link", "/auth/logout")
 # Repairs are off; repairs_test.py tests them.
+ACCEPT_LOSS = "/api/v1/losses/{id}/accept"  # lost_data_test.py has a loss
 REPAIR_ROUTES = ("/api/v1/repairs/{id}/approve", "/api/v1/repairs/{id}/reject")
 # Neither repairs nor backups are configured, so none can be started.
 TURNED_OFF = ("/api/v1/repairs", "/api/v1/backups")
@@ -147,7 +148,7 @@ class Contract(ContractCase):
             one = self.first("/api/v1/alerts", "alerts", lambda alert: alert["state"] == "firing")
         elif path.startswith("/api/v1/incidents/"):
             one = self.first("/api/v1/incidents", "incidents")
-        elif path in REPAIR_ROUTES:
+        elif path in REPAIR_ROUTES or path == ACCEPT_LOSS:
             one = "none"
         elif path.startswith("/api/v2/silence/"):
             one = self.made["/api/v1/silences"]
@@ -174,7 +175,7 @@ class Contract(ContractCase):
                 if (method, path) in (("get", "/auth/login"), ("get", "/auth/logout"), ("post", "/auth/logout")):
                     self.assertEqual(answer[0], 200 if method == "get" else 303, answer)
                     continue
-                refused = path in LOGIN_ROUTES + REPAIR_ROUTES or (method == "post" and path in TURNED_OFF)
+                refused = path in (*LOGIN_ROUTES, *REPAIR_ROUTES, ACCEPT_LOSS) or (method == "post" and path in TURNED_OFF)
                 # A count of the keys waits for a benchmark or a fault to end; key_count_test.py tests when.
                 refused |= path == "/api/v1/kv/prefixes/count" and answer[0] == 409
                 self.assertEqual(answer[0] // 100, 4 if refused else 2, answer)

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """lost_data_test.py ETCD_MONITOR: two members come back empty, and the stopped one has the only copy of the data."""
 
+import json
 import re
 import shlex
 import shutil
@@ -8,6 +9,7 @@ import subprocess
 import sys
 import unittest
 from pathlib import Path
+from typing import List
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
 from harness import MonitorCase  # noqa: E402
@@ -17,28 +19,48 @@ class LostData(MonitorCase):
     program = sys.argv.pop(1)
 
     def command(self, *words: str) -> subprocess.CompletedProcess:
-        return subprocess.run([self.program, *words], capture_output=True, text=True)
+        return subprocess.run([self.program, *words], stdin=subprocess.DEVNULL, capture_output=True, text=True)
 
     def status(self) -> subprocess.CompletedProcess:
         return self.command("status", f"--config={self.config}")
 
-    def test_the_loss_comes_first_until_it_is_acknowledged(self) -> None:
-        self.start_cluster(members=3)
-        for number in range(3):
-            self.ctl("put", f"/app/{number}", "precious")
-        self.configure()
+    def restart_monitor(self) -> None:
+        self.monitor.stop()
         self.start_monitor()
+
+    def lose_data(self, keys: int) -> None:
+        for number in range(keys):
+            self.ctl("put", f"/app/{number}", "precious")
         self.wait("a healthy cluster", lambda: self.api("cluster/status")["healthy"])
+        written = json.loads(self.ctl("get", "/app/0", "-w", "json"))["header"]["revision"]
+        self.wait("the revision", lambda: all(each["revision"] == written for each in self.api("cluster/members")["members"]))
         self.cluster.kill("m1", "m2", "m3")
         for name in ("m2", "m3"):
             shutil.rmtree(self.folder / name)
             self.cluster.start(name)
 
-        self.wait("the loss", lambda: "has lost its data" in self.status().stdout)
+    def printed_acceptance(self) -> List[str]:
+        self.wait("the loss", lambda: "accept-loss" in self.status().stdout)
+        [line] = re.findall(r"etcd-monitor (incident accept-loss .*)", self.status().stdout)
+        return shlex.split(line)
+
+    def test_the_loss_comes_first_until_it_is_accepted(self) -> None:
+        self.start_cluster(members=3)
+        self.configure()
+        self.start_monitor()
+        self.lose_data(keys=3)
+        self.wait("two members", lambda: (status := self.api("cluster/status"))["available"] == 2 and status["has_quorum"])
+        self.assertIn("Do not start or replace m1", self.api("cluster/status")["next"]["text"])
+
+        accept = self.printed_acceptance()
         said = self.status().stdout
         self.assertRegex(said, r"(?s)^prod: The cluster has lost its data.*Next: Do not start or replace m1.*check --hosts")
         self.assertEqual(said.count("revision dropped"), 1, said)
-        [accept] = re.findall(r"etcd-monitor (alerts ack .*)", said)
+        for incident in self.api("incidents?state=open")["incidents"]:
+            self.assertEqual(self.command("incident", "ack", incident["id"], f"--config={self.config}").returncode, 0)
+        unconfirmed = self.command(*accept)
+        self.assertEqual(unconfirmed.returncode, 2, unconfirmed)
+        self.assertRegex(unconfirmed.stdout, r"(?s)up to revision 4 .*m1 may have the only copy")
 
         self.cluster.kill("m2")
         self.wait("the lost quorum", lambda: self.api("cluster/status")["has_quorum"] is False)
@@ -49,9 +71,23 @@ class LostData(MonitorCase):
             self.cluster.start(name)
         self.wait("all members", lambda: (status := self.api("cluster/status"))["available"] == 3 and status["has_quorum"])
         self.assertEqual(self.status().returncode, 1)
-        accepted = self.command(*shlex.split(accept))
+        accepted = self.command(*accept, "--yes")
         self.assertEqual(accepted.returncode, 0, accepted)
         self.wait("exit code 0", lambda: self.status().returncode == 0)
+        self.assertIn(f"/api/v1/losses/{accept[2]}/accept", json.dumps(self.api("audit")))
+
+        self.restart_monitor()
+        self.wait("exit code 0 after a restart", lambda: self.status().returncode == 0)
+
+        # The same revisions again. Neither the acceptance nor the acknowledgement covers this loss.
+        self.lose_data(keys=3)
+        second = self.printed_acceptance()
+        self.assertNotEqual(second, accept)
+        self.assertEqual(self.command(*accept, "--yes").returncode, 1)
+        [alert] = [each for each in self.api("alerts")["alerts"] if each["rule"] == "DataLost"]
+        self.assertNotIn(alert["id"], json.dumps(self.api("alerts/acks")))
+        self.restart_monitor()
+        self.assertEqual(self.printed_acceptance(), second)
 
 
 if __name__ == "__main__":

@@ -65,6 +65,7 @@ export async function startServer(command, args, log) {
 
 export class EtcdCluster {
   name = "";
+  folder = "";
   members = /** @type {{name: string, client: string, peer: string, command: string[], program: any}[]} */ ([]);
   /**
    * @param {string} name of the cluster

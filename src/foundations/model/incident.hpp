@@ -35,6 +35,8 @@ struct IncidentNote {
   std::string by;
   std::string text;           ///< of an acknowledgement also empty
   bool acknowledges = false;  ///< the comment of an acknowledgement
+  /// The loss of data that its author accepted (see loss_id()); empty: none.
+  std::string accepted_loss{};
 
   bool operator==(const IncidentNote&) const = default;
 };

@@ -59,6 +59,7 @@ bool needs_step(const model::Alert& alert) {
 AdviceFacts diagnosed_facts(const RuleInput& input, const Filling& filling) {
   const Symptoms symptoms{input.seen, input.assessment, input.members, input.circumstances};
   auto facts = advice_facts(input.seen, input.assessment);
+  facts.is_loss_suspected = input.is_loss_suspected;
   facts.filling = filling;
   facts.space = plan_space(space_facts(input, facts));
   facts.has_few_old_revisions = std::ranges::any_of(input.members, &has_few_old_revisions);

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include "alert/data_loss.hpp"
 #include "alert/headline/headline.hpp"
 #include "alert/rules/dead_rule.hpp"
 #include "alert/rules/ended.hpp"
@@ -451,7 +452,9 @@ void Engine::found(Slot& slot, Finding finding, Now now, Events& events) {
   if (may_fire && finding.since)
     note_return(record.alert, now.wall - (now.steady - *finding.since));
   if (note_member_state(record, finding.member_state, now)) touch(record);
+  const bool is_another_loss = reports_another_loss(record.alert, finding);
   renew(record, std::move(finding));
+  if (is_another_loss) events.push_back({AlertEvent::What::kChanged, record.alert, now.wall});
   hold(slot, record, severity, now, events, may_fire ? std::optional(severity) : std::nullopt);
 }
 

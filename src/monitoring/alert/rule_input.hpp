@@ -91,6 +91,7 @@ struct RuleInput {
   const FindingsByRule* reported = nullptr;      ///< nullptr: none
   const model::Forecasts* forecasts = nullptr;   ///< nullptr: unknown
   const Circumstances* circumstances = nullptr;  ///< nullptr: none
+  bool is_loss_suspected = false;                ///< see collect::is_loss_suspected()
 
   /// What other parts of the monitor have found for `rule`.
   std::span<const Finding> reported_for(std::string_view rule) const;

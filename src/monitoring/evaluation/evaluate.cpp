@@ -36,7 +36,7 @@ void leave_stalls_to_overload(model::Assessment& assessment) {
 
 void judge_cluster(State& state, const Input& input, const Reports& reports, ClusterView& view,
                    Output& output) {
-  collect::note_accepted_loss(*state.judged, input.loss_accepted_at);
+  collect::note_accepted_loss(*state.judged, input.accepted_loss);
   if (input.lost_revision != 0) collect::note_lost_revision(*state.judged, input.lost_revision);
   auto judgement = collect::judge(std::move(state.judged), view.observation, input.monitoring);
   state.judged = std::move(judgement.state);
@@ -101,11 +101,12 @@ void explain_incidents(State& state, Events& events) {
 }
 
 model::MaintenancePtr follow_maintenance(const ClusterView& view, const Input& input,
-                                         const alert::EtcdAccess& access) {
+                                         const State& state) {
   if (!input.maintenance) return nullptr;
   auto followed = *input.maintenance;
   alert::follow(view, input.other_work, followed);
-  followed.steps = alert::planned_steps(view, followed, access);
+  followed.steps = alert::planned_steps(view, followed, state.engine.access(),
+                                        collect::is_loss_suspected(*state.judged));
   return std::make_shared<const model::Maintenance>(std::move(followed));
 }
 
@@ -155,7 +156,8 @@ Evaluation evaluate(State state, Input input, const alert::Thresholds& threshold
                                   .no_backup_since = reports.backup.none_since,
                                   .reported = needs_recovery ? &with_recovery : &reports.findings,
                                   .forecasts = &reports.forecasts,
-                                  .circumstances = view.circumstances.get()};
+                                  .circumstances = view.circumstances.get(),
+                                  .is_loss_suspected = collect::is_loss_suspected(*state.judged)};
   state.engine.set_filling(reports.filling);
   if (has_first_answers(view, state.started) &&
       (!needs_recovery || input.recovery->damage == damage)) {
@@ -170,7 +172,7 @@ Evaluation evaluate(State state, Input input, const alert::Thresholds& threshold
   view.causes = state.causes.current();
   output.events.open_causes = state.causes.take_unsaved(now.steady);
   explain_incidents(state, output.events);
-  view.maintenance = follow_maintenance(view, input, state.engine.access());
+  view.maintenance = follow_maintenance(view, input, state);
   output.events.problems = state.problems.note(view);
   view.problems = state.problems.current();
 

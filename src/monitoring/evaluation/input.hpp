@@ -62,7 +62,7 @@ struct Input {
   std::optional<Recovery> recovery{};
   std::vector<ExpiredLeases> expired_leases{};  ///< since the last evaluation
   std::int64_t lost_revision = 0;               ///< 0: no news; see collect::note_lost_revision()
-  std::optional<WallTime> loss_accepted_at{};   ///< see collect::note_accepted_loss()
+  std::string accepted_loss{};                  ///< see collect::note_accepted_loss()
 };
 
 }  // namespace etcdmon::evaluation

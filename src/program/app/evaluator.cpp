@@ -4,23 +4,12 @@
 #include <iterator>
 #include <utility>
 
-#include "alert/rules/reported.hpp"
+#include "alert/data_loss.hpp"
 #include "notify/sending/alert_notifier.hpp"
 
 namespace etcdmon::app {
 
 namespace {
-
-std::optional<WallTime> loss_accepted_at(
-    std::string_view cluster, const std::map<std::string, alert::Acknowledgement>& acknowledgements,
-    WallTime now) {
-  if (acknowledgements.empty()) return std::nullopt;
-  for (const auto rule : {alert::kDataLost, name_of(model::Check::kDataRolledBack)}) {
-    const auto found = acknowledgements.find(alert::fingerprint(cluster, rule, {}));
-    if (found != acknowledgements.end() && found->second.active(now)) return found->second.at;
-  }
-  return std::nullopt;
-}
 
 void append_events(evaluation::Events& later, evaluation::Events& all) {
   std::ranges::move(later.cluster, std::back_inserter(all.cluster));
@@ -52,16 +41,14 @@ evaluation::Output evaluate_once(Evaluator& evaluator, evaluation::Input input) 
 }  // namespace
 
 evaluation::Output Evaluator::step(evaluation::Input input) {
-  if (notifier != nullptr) {
-    input.loss_accepted_at = loss_accepted_at(
-        state.published->cluster, notifier->router().acknowledgements(), input.seen.at.wall);
-  }
+  if (notifier != nullptr)
+    input.accepted_loss = alert::accepted_loss(notifier->router(), state.published->cluster);
   evaluation::Input again{.monitoring = input.monitoring,
                           .is_overloaded = input.is_overloaded,
                           .series = input.series,
                           .reports = input.reports,
                           .other_work = input.other_work,
-                          .loss_accepted_at = input.loss_accepted_at};
+                          .accepted_loss = input.accepted_loss};
   const auto answered = damage;
   auto first = evaluate_once(*this, std::move(input));
   if (damage == answered || !find_recovery) return first;

@@ -24,8 +24,7 @@ namespace etcdmon::app {
 /// A format as in base/stored_fields.hpp, but recordings are lines of text and not JSON.
 struct StepFormat {
   ETCDMON_FIELDS(evaluation::Input, monitoring, is_overloaded, seen, views, series, reports,
-                 maintenance, other_work, recovery, expired_leases, lost_revision,
-                 loss_accepted_at);
+                 maintenance, other_work, recovery, expired_leases, lost_revision, accepted_loss);
   static void fields(RecordedStep& step, const auto& field) {
     auto& [process, started, known, input] = step;
     field("process", process);

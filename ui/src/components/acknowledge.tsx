@@ -11,6 +11,25 @@ const NAME = "etcd-monitor:name";
 export const savedName = () => localStorage.getItem(NAME) ?? "";
 export const saveName = (name: string) => localStorage.setItem(NAME, name);
 
+/** Asks for a name, unless the login has one. */
+export function AuthorField() {
+  if (useRights().namesAuthor) return null;
+  return (
+    <label>
+      Your name
+      <input name="by" required defaultValue={savedName()} autoComplete="name" />
+    </label>
+  );
+}
+
+/** The body of a request. The name is remembered for the next form. */
+export function authorAndComment(form: FormData) {
+  const by = String(form.get("by") ?? "");
+  const comment = String(form.get("comment") ?? "");
+  if (by) saveName(by);
+  return { ...(by ? { by } : {}), ...(comment ? { comment } : {}) };
+}
+
 /** An incident is acknowledged as a whole, with its later consequences. */
 const targetOf = ({ id, incident_id: incident }: Alert) =>
   incident ? `/api/v1/incidents/${encodeURIComponent(incident)}/ack` : `/api/v1/alerts/${encodeURIComponent(id)}/ack`;
@@ -26,10 +45,7 @@ export function AcknowledgeButton({ alerts, children, className }: Props) {
   const rights = useRights();
   if (!rights.may("alert", alerts[0]?.cluster)) return null;
   const send = async (form: FormData) => {
-    const by = String(form.get("by") ?? "");
-    const comment = String(form.get("comment") ?? "");
-    if (by) saveName(by);
-    const body = { ...(by ? { by } : {}), ...(comment ? { comment } : {}) };
+    const body = authorAndComment(form);
     try {
       for (const target of new Set(alerts.map(targetOf))) await change("POST", target, body);
     } finally {
@@ -47,12 +63,7 @@ export function AcknowledgeButton({ alerts, children, className }: Props) {
       className={className}
       shortcut="a"
     >
-      {!rights.namesAuthor && (
-        <label>
-          Your name
-          <input name="by" required defaultValue={savedName()} autoComplete="name" />
-        </label>
-      )}
+      <AuthorField />
       <label>
         Comment
         <input name="comment" placeholder="what you are doing about it" />

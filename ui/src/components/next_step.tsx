@@ -2,6 +2,7 @@
 import { useContext } from "react";
 import { runbookAddress } from "../address";
 import type { Advice, Verdict } from "../data/types";
+import { AcceptLoss } from "./accept_loss";
 import { Command } from "./command";
 import { Link } from "./link";
 import { Prose } from "./prose";
@@ -16,6 +17,7 @@ interface Props {
 export function NextStep({ advice, finding, title = "Next step" }: Props) {
   const cluster = useContext(ShownCluster);
   const runbook = finding && runbookAddress(finding.check, { cluster, member: finding.member_id_hex });
+  const loss = / incident accept-loss (\w+)/.exec(advice?.then_command ?? "")?.[1];
   // The active monitor of a fleet may be a release without `where`.
   const where = advice?.where ?? (advice?.host && `Run on ${advice.host}`);
   if (!advice?.text && !advice?.command) {
@@ -50,6 +52,7 @@ export function NextStep({ advice, finding, title = "Next step" }: Props) {
         </p>
       )}
       {advice.then_command && <Command text={advice.then_command} />}
+      {loss && <AcceptLoss key={loss} id={loss} />}
       {runbook && (
         <p>
           <Link href={runbook}>Open the runbook</Link>

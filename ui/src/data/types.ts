@@ -10,6 +10,7 @@ export type Verdict = Schemas["Verdict"];
 export type Members = Schemas["Members"];
 export type Member = Schemas["Member"];
 export type Leader = Schemas["Leader"];
+export type Losses = Schemas["Losses"];
 export type Peers = Schemas["Peers"];
 export type Peer = Schemas["Peer"];
 export type WhatIf = Schemas["WhatIf"];

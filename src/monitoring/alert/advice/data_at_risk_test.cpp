@@ -32,11 +32,14 @@ TEST(DataAtRisk, NoStepStartsOrReplacesAMember) {
   for (const auto& row : table) {
     AdvisedCluster cluster;
     row.change(cluster.down("s3"));
-    cluster.facts.loss_rule = "DataLost";
-    for (const auto& rule : catalogue()) {
-      for (const auto* const member : {"", "s3"})
-        EXPECT_THAT(cluster.about(rule.name, member), Not(changes_member))
-            << row.name << ": " << rule.name;
+    for (const bool is_confirmed : {false, true}) {
+      cluster.facts.is_loss_suspected = !is_confirmed;
+      cluster.facts.loss_rule = is_confirmed ? "DataLost" : "";
+      for (const auto& rule : catalogue()) {
+        for (const auto* const member : {"", "s3"})
+          EXPECT_THAT(cluster.about(rule.name, member), Not(changes_member))
+              << row.name << ": " << rule.name << ", confirmed: " << is_confirmed;
+      }
     }
   }
 }
@@ -44,7 +47,8 @@ TEST(DataAtRisk, NoStepStartsOrReplacesAMember) {
 TEST(DataAtRisk, TheStepSavesTheLastCopyOrAcceptsTheLoss) {
   AdvisedCluster cluster;
   cluster.facts.loss_rule = "DataLost";
-  const auto accepts = HasSubstr("alerts ack " + fingerprint("shop", "DataLost", {}));
+  cluster.facts.loss_id = "0a1b2c3d";
+  const auto accepts = HasSubstr("incident accept-loss 0a1b2c3d");
   EXPECT_THAT(cluster.about("DataLost"), AllOf(HasSubstr("restore a backup"), accepts));
   cluster["s2"].has_other_data = true;
   EXPECT_THAT(cluster.about("DataLost"),
@@ -78,6 +82,18 @@ TEST(DataAtRisk, OutranksEveryOtherProblem) {
     EXPECT_EQ(headline_of(view).text, row.headline);
     EXPECT_EQ(view.conclusion.lead.value_or(model::Lead{}).rule, row.rule);
   }
+}
+
+TEST(DataAtRisk, AnotherLossIsAChangeOfItsAlert) {
+  auto scene = Scene::of(3);
+  scene.verdict(model::Check::kDataRolledBack, model::Severity::kCritical, {}, {});
+  Engine engine("prod");
+  (void)engine.step(scene.now, scene.input());
+  EXPECT_THAT(engine.step(scene.now, scene.input()), testing::IsEmpty());
+  scene.assessment.verdicts.back().detail = "Its revision dropped again.";
+  EXPECT_THAT(engine.step(scene.now, scene.input()),
+              testing::ElementsAre(
+                  testing::Field(&model::AlertEvent::what, model::AlertEvent::What::kChanged)));
 }
 
 TEST(DataAtRisk, StopsAMaintenance) {

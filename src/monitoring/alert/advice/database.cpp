@@ -5,7 +5,6 @@
 #include <fmt/format.h>
 
 #include "alert/advice/steps.hpp"
-#include "alert/engine_state.hpp"
 #include "alert/rule.hpp"
 #include "base/key_argument.hpp"
 #include "base/printable_text.hpp"
@@ -282,13 +281,15 @@ std::optional<Advice> copy_stopped_members(const AdviceCase& about) {
   const auto stopped = members_that(about.facts, [](const AdvisedMember& member) {
     return !member.runs && member.state.contact != model::Contact::kUntried;
   });
-  if (about.facts.loss_rule.empty() || stopped.empty()) return std::nullopt;
+  if (!about.facts.protects_data() || stopped.empty()) return std::nullopt;
   const bool is_one = stopped.size() == 1;
+  const auto* const evidence =
+      about.facts.loss_rule.empty() ? "The running members seem to have lost data. " : "";
   return copy_data_on_hosts(
-      about, fmt::format("Do not start or replace {} yet: {} may have the only copy of the lost "
+      about, fmt::format("{}Do not start or replace {} yet: {} may have the only copy of the lost "
                          "data, which the cluster would overwrite. First copy member/snap/db from "
                          "{}.",
-                         names_of(stopped), is_one ? "it" : "they",
+                         evidence, names_of(stopped), is_one ? "it" : "they",
                          is_one ? "its data directory" : "each data directory"));
 }
 
@@ -299,7 +300,7 @@ std::optional<Advice> save_last_copy(const AdviceCase& about) {
                                  kFullDatabase | kLag;
   const auto& facts = about.facts;
   const auto* const rule = find_rule(about.rule);
-  if (facts.loss_rule.empty() || rule == nullptr ||
+  if (!facts.protects_data() || rule == nullptr ||
       (about.rule != facts.loss_rule && !kAboutMembers.has(rule->problem)))
     return std::nullopt;
   if (auto copy = copy_stopped_members(about)) return copy;
@@ -319,7 +320,7 @@ std::optional<Advice> save_last_copy(const AdviceCase& about) {
 Advice or_accept_loss(const AdviceCase& about, Advice step) {
   if (about.rule != about.facts.loss_rule) return step;
   return with_fallback(about, std::move(step), "To accept the loss instead",
-                       "alerts ack " + fingerprint(about.access.cluster, about.rule, {}));
+                       "incident accept-loss " + about.facts.loss_id);
 }
 
 Advice save_member_with_other_data(const AdviceCase& about) {

@@ -11,6 +11,7 @@
 #include "base/connection_fix.hpp"
 #include "base/printable_text.hpp"
 #include "model/equal_hashes.hpp"
+#include "model/loss_id.hpp"
 #include "model/wrong_port.hpp"
 
 namespace etcdmon::alert {
@@ -192,7 +193,9 @@ AdviceFacts advice_facts(const model::Observation& seen, const model::Assessment
     if (verdict.check == model::Check::kDataRolledBack &&
         verdict.severity == model::Severity::kCritical)
       facts.recovery = model::Advice{};
-    if (verdict.is_data_at_risk) facts.loss_rule = rule_of(verdict);
+    if (!verdict.is_data_at_risk) continue;
+    facts.loss_rule = rule_of(verdict);
+    facts.loss_id = model::loss_id(verdict);
   }
   facts.cut_links = assessment.partition.cut_links;
   return facts;

@@ -113,6 +113,8 @@ struct AdviceFacts {
   std::optional<model::Advice> recovery{};
   /// The rule that reports the loss while data is at risk (see Verdict); otherwise empty.
   std::string_view loss_rule{};
+  std::string loss_id{};           ///< of that loss
+  bool is_loss_suspected = false;  ///< as in RuleInput
   /// Why requests are slow or hang, without its evidence, which changes all the time.
   model::Diagnosis cause{};
   std::vector<model::Diagnosis> stated{};  ///< see stated_causes()
@@ -130,6 +132,8 @@ struct AdviceFacts {
     const auto found = std::ranges::find(members, value, field);
     return found == members.end() ? nullptr : &*found;
   }
+  /// No step may start, wipe or replace a member before its data is copied.
+  bool protects_data() const { return !loss_rule.empty() || is_loss_suspected; }
   /// The leader, or else any member that runs; nullptr: none does.
   const AdvisedMember* leader_or_running() const {
     const auto* const leader = find_member(&AdvisedMember::leader, true);

@@ -7,6 +7,7 @@
 
 #include "alert/advice/command.hpp"
 #include "alert/advice/own_command.hpp"
+#include "alert/advice/steps.hpp"
 #include "alert/maintenance/expected_alerts.hpp"
 
 namespace etcdmon::alert {
@@ -53,8 +54,11 @@ Advice move_leader(const AdvisedMember& leader, const AdvisedMember& target,
 }  // namespace
 
 std::vector<Advice> planned_steps(const model::ClusterView& view, const Maintenance& maintenance,
-                                  const EtcdAccess& access) {
-  const auto facts = advice_facts(view.observation, view.assessment);
+                                  const EtcdAccess& access, bool is_loss_suspected) {
+  auto facts = advice_facts(view.observation, view.assessment);
+  facts.is_loss_suspected = is_loss_suspected;
+  const AdviceCase about{.facts = facts, .access = access, .rule = {}, .subject = {}, .member = {}};
+  if (auto copy = copy_stopped_members(about)) return {*std::move(copy)};
   const auto failed = std::ranges::find_if(maintenance.members, is_down_out_of_turn);
   const bool has_failed = failed != maintenance.members.end();
   if (const auto* const stopped = has_failed ? &*failed : first_in(maintenance, State::kStopped)) {

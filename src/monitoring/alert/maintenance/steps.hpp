@@ -13,6 +13,6 @@ namespace etcdmon::alert {
 /// What to do now, one after the other. `access`: how the monitor reaches the cluster.
 std::vector<model::Advice> planned_steps(const model::ClusterView& view,
                                          const model::Maintenance& maintenance,
-                                         const EtcdAccess& access);
+                                         const EtcdAccess& access, bool is_loss_suspected = false);
 
 }  // namespace etcdmon::alert

@@ -44,7 +44,7 @@ Result<void> IncidentList::add_note(std::string_view id, model::IncidentNote not
   auto& notes = found->second.incident.notes;
   // An incident is acknowledged by acknowledging each of its alerts.
   if (!notes.empty() && notes.back() == note) return {};
-  if (notes.size() >= kMostNotes)
+  if (notes.size() >= kMostNotes && note.accepted_loss.empty())
     return Error{ErrorCode::kResourceExhausted,
                  fmt::format("incident {} has {} notes, which is the maximum", id, kMostNotes)};
   notes.push_back(std::move(note));

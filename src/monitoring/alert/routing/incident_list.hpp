@@ -35,7 +35,8 @@ class IncidentList {
 
   /// A known incident keeps its notes, and its outcome unless it was reopened.
   void put(IncidentRecord record, WallTime now);
-  /// Errors: kNotFound: there is no such incident; kResourceExhausted: it has kMostNotes.
+  /// Errors: kNotFound: there is no such incident; kResourceExhausted: it has kMostNotes,
+  /// and `note` does not accept a loss.
   Result<void> add_note(std::string_view id, model::IncidentNote note);
   /// Ignored unless there is such an incident, and it has ended.
   void set_outcome(std::string_view id, IncidentOutcome outcome);

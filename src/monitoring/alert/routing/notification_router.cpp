@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "alert/data_loss.hpp"
 #include "alert/engine_state.hpp"
 #include "alert/headline/headline.hpp"
 #include "alert/headline/problem.hpp"
@@ -128,6 +129,8 @@ void NotificationRouter::handle(const AlertEvent& event, Now now) {
   auto [entry, is_new] = firing_.try_emplace(alert.id);
   auto& firing = entry->second;
   const auto labels_before = firing.alert.labels;
+  // Whoever has acknowledged the earlier loss does not know about this one.
+  if (reports_another_loss(firing.alert, alert)) acknowledgements_.remove(alert.id);
   firing.alert = alert;
   // New routes apply before the engine has the new labels of its cluster.
   add_cluster_labels(firing.alert, options_.labels_of(alert.cluster));

@@ -10,6 +10,7 @@
 
 #include "collect/judge/checks.hpp"
 #include "model/cluster_origin.hpp"
+#include "model/loss_id.hpp"
 #include "model/restore_token.hpp"
 
 namespace etcdmon::collect {
@@ -162,11 +163,18 @@ void report_return(const CheckContext& context, std::int64_t now, SteadyTime sin
       "Clients that watch or cache keys do not notice it."};
 }
 
+std::string reported_loss(const ClusterMemory& cluster) {
+  return cluster.rolled_back ? model::loss_id(*cluster.rolled_back) : std::string();
+}
+
 void explain_lower_revision(const CheckContext& context, const Revisions& revisions,
                             SteadyTime since) {
   auto& cluster = context.memory.cluster;
   const auto now = revisions.newest.revision;
   if (has_replaced_data(cluster, revisions.newest)) return report_return(context, now, since);
+  const auto earlier = reported_loss(cluster);
+  // The data of an accepted loss is no longer the data to recover.
+  if (earlier == cluster.accepted_loss) cluster.loss.reset();
   if (!cluster.loss || !cluster.replaced) {
     cluster.replaced = cluster.seen.value_or(DataPosition{.at = since});
     cluster.replaced->revision = cluster.revision;
@@ -176,6 +184,13 @@ void explain_lower_revision(const CheckContext& context, const Revisions& revisi
     report_loss(context, before, now, since);
   else
     report_restore(context, before, now, since);
+  // Each loss needs an ID of its own, also if the revisions in its summary are the same.
+  const auto id = reported_loss(cluster);
+  if (auto& detail = cluster.rolled_back->detail;
+      (id == earlier || id == cluster.accepted_loss) && detail != kOwnRestore) {
+    detail = fmt::format("Its revision dropped again at {}, from {} to {}.",
+                         to_rfc3339(context.input.observation.at.wall), cluster.revision, now);
+  }
 }
 
 // Writes also raise the revision, but they do not bring any data back.
@@ -272,10 +287,21 @@ void follow_new_id(const CheckContext& context, const Revisions& revisions) {
   end_older_data(cluster);
 }
 
+// It does not wait for a quorum: members that started empty overwrite the others as soon as they
+// have elected a leader.
+void suspect_loss(const CheckContext& context, const Revisions& revisions) {
+  if (revisions.voters == 0 || revisions.voters < context.quorum.quorum_size) return;
+  auto& cluster = context.memory.cluster;
+  cluster.is_loss_suspected = revisions.newest.revision < cluster.revision &&
+                              !has_replaced_data(cluster, revisions.newest) &&
+                              !is_own_restore(context);
+}
+
 void find_older_data(const CheckContext& context, ClusterMemory& cluster) {
   const auto now = context.input.now;
   const auto revisions = present_revisions(context);
   if (cluster.replaced && now - cluster.replaced->at >= kAcceptedAfter) cluster.replaced.reset();
+  suspect_loss(context, revisions);
   // A minority may have old data.
   if (context.quorum.has_quorum != true || revisions.voters < context.quorum.quorum_size) {
     cluster.is_interrupted = true;
@@ -311,19 +337,22 @@ void find_older_data(const CheckContext& context, ClusterMemory& cluster) {
   cluster.lost_revision = 0;
   cluster.first_lower.reset();
   cluster.is_interrupted = false;
+  cluster.is_loss_suspected = false;
 }
 
 bool is_data_at_risk(const CheckContext& context) {
   const auto& cluster = context.memory.cluster;
   const auto& change = cluster.rolled_back;
-  if (!change || !change->revision_before || change->detail == kOwnRestore) return false;
-  const auto& now = context.input.observation.at;
-  return cluster.loss_accepted_at < now.wall - (now.steady - change->since);
+  return change && change->revision_before && change->detail != kOwnRestore &&
+         reported_loss(cluster) != cluster.accepted_loss;
 }
 
 // Time alone must not end the report then: the next step would be to start that member.
 bool may_absent_member_have_data(const CheckContext& context) {
-  return context.quorum.available < context.quorum.voters && is_data_at_risk(context);
+  bool is_absent = context.quorum.available < context.quorum.voters;
+  for (std::size_t i = 0; i < context.memory.members.size(); ++i)
+    is_absent |= context.input.subjects[i].learner && !context.memory.members[i].state.is_up();
+  return is_absent && is_data_at_risk(context);
 }
 
 // Only a client that watches keys can still have values from before. The monitor cannot see whether
@@ -418,8 +447,12 @@ void note_lost_revision(JudgeState& state, std::int64_t revision) {
   state.cluster.lost_revision = revision;
 }
 
-void note_accepted_loss(JudgeState& state, std::optional<WallTime> at) {
-  state.cluster.loss_accepted_at = at;
+void note_accepted_loss(JudgeState& state, std::string id) {
+  state.cluster.accepted_loss = std::move(id);
+}
+
+bool is_loss_suspected(const JudgeState& state) {
+  return state.cluster.is_loss_suspected;
 }
 
 void restore_older_data(const model::Alert& alert, SteadyTime since, JudgeState& state) {

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 
 #include "base/clock.hpp"
 #include "model/alert.hpp"
@@ -24,9 +25,13 @@ std::optional<DataLoss> find_data_loss(const JudgeState& state);
 /// may have reached its number again, so the cluster's own revision need not show that.
 void note_lost_revision(JudgeState& state, std::int64_t revision);
 
-/// When an operator acknowledged the alert DataLost or DataRolledBack; nullopt: nobody has. That
-/// accepts what was lost until then, so the data is no longer at risk.
-void note_accepted_loss(JudgeState& state, std::optional<WallTime> at);
+/// `id`: the loss that an operator has accepted (see model::loss_id()); empty: none. Its data is no
+/// longer at risk.
+void note_accepted_loss(JudgeState& state, std::string id);
+
+/// When a majority last answered, it had a lower revision than before. That is reported only once
+/// it has lasted for some seconds, but a member that is started meanwhile loses its data too.
+bool is_loss_suspected(const JudgeState& state);
 
 /// Continues the verdict of an alert DataLost or DataRolledBack after a restart of the monitor.
 void restore_older_data(const model::Alert& alert, SteadyTime since, JudgeState& state);

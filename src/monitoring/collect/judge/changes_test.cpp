@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "collect/testing/test_cluster.hpp"
+#include "model/loss_id.hpp"
 #include "model/restore_token.hpp"
 
 namespace etcdmon::collect {
@@ -223,29 +224,79 @@ void resume_with(const DataStep& now, test::TestCluster& cluster,
   cluster.run(30);
 }
 
-TEST(DataAtRisk, NeedsProofAndEndsWithALaterAcknowledgement) {
-  using namespace std::chrono_literals;
+TEST(DataAtRisk, NeedsProof) {
   const struct {
     const char* name;
     DataStep now;
     std::int64_t lost_revision;
-    std::optional<Duration> accepted_after;
     bool is_at_risk;
   } table[] = {
-      {"it may lack changes", {2, 2008, 6000, false}, 0, {}, false},
-      {"the change log proves it", {6, 7100, 6000, false}, 5200, {}, true},
-      {"acknowledged", {2, 8, 1, false}, 0, 20s, false},
-      {"an earlier loss was acknowledged", {2, 8, 1, false}, 0, -20s, true},
+      {"it may lack changes", {2, 2008, 6000, false}, 0, false},
+      {"the change log proves it", {6, 7100, 6000, false}, 5200, true},
+      {"empty", {2, 8, 1, false}, 0, true},
   };
   for (const auto& row : table) {
     test::TestCluster cluster(3);
-    resume_with(row.now, cluster, [&](JudgeState& state) {
-      note_lost_revision(state, row.lost_revision);
-      if (row.accepted_after)
-        note_accepted_loss(state, cluster.assessment.at.wall + *row.accepted_after);
-    });
+    resume_with(row.now, cluster,
+                [&](JudgeState& state) { note_lost_revision(state, row.lost_revision); });
     EXPECT_TRUE(cluster.has(model::Check::kDataRolledBack)) << row.name;
     EXPECT_EQ(cluster.assessment.healthy, !row.is_at_risk) << row.name;
+  }
+}
+
+TEST(DataAtRisk, EndsOnlyForTheLossThatWasAccepted) {
+  constexpr DataStep kWrites{2, 50, 40, false};
+  const struct {
+    const char* name;
+    std::vector<DataStep> before;  ///< between naming the loss and accepting it
+    std::vector<DataStep> after;
+    bool is_at_risk;
+  } table[] = {
+      {"accepted", {}, {}, false},
+      {"clients write, and it restarts", {}, {kWrites, {3, 54, 40}}, false},
+      {"empty again", {}, {kWrites, kEmptyData}, true},
+      {"empty again, from the same revision", {}, {{2, 5010, 5000, false}, kEmptyData}, true},
+      {"empty again before it is accepted", {kWrites, kEmptyData}, {}, true},
+      {"an older snapshot is restored", {}, {kSnapshotData}, true},
+  };
+  for (const auto& row : table) {
+    test::TestCluster cluster(3);
+    switch_data(kOriginalData, cluster);
+    switch_data(kEmptyData, cluster);
+    const auto named = model::loss_id(cluster.verdict(model::Check::kDataRolledBack));
+    for (const auto& step : row.before) switch_data(step, cluster);
+    note_accepted_loss(cluster.state(), named);
+    cluster.run(2);
+    for (const auto& step : row.after) switch_data(step, cluster);
+    EXPECT_EQ(cluster.assessment.is_data_at_risk(), row.is_at_risk) << row.name;
+    EXPECT_EQ(cluster.assessment.healthy, !row.is_at_risk) << row.name;
+  }
+}
+
+TEST(DataAtRisk, IsSuspectedFromTheFirstLowerAnswerOfAMajority) {
+  const struct {
+    const char* name;
+    std::vector<std::string> started;
+    std::int64_t revision;
+    bool is_suspected;
+  } table[] = {{"a majority is empty", {"a", "b"}, 1, true},
+               {"a majority has its data", {"a", "b"}, 5000, false},
+               {"one member is empty", {"a"}, 1, false}};
+  for (const auto& row : table) {
+    test::TestCluster cluster(3);
+    switch_data(kOriginalData, cluster);
+    for (const auto* name : {"a", "b", "c"}) cluster.kill(name);
+    cluster.run(10);
+    for (const auto& name : row.started) {
+      cluster.start(name);
+      cluster[name].revision = row.revision;
+    }
+    cluster.run(1);
+    EXPECT_FALSE(cluster.has(model::Check::kDataRolledBack)) << row.name;
+    EXPECT_EQ(is_loss_suspected(cluster.state()), row.is_suspected) << row.name;
+    cluster.kill("a");
+    cluster.run(30);
+    EXPECT_EQ(is_loss_suspected(cluster.state()), row.is_suspected) << row.name << ", stopped";
   }
 }
 

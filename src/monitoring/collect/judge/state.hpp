@@ -208,7 +208,8 @@ struct ClusterMemory {
   std::optional<DataPosition> replaced;        ///< the data before a restore or a loss
   std::optional<DataPosition> before_restart;  ///< of the monitor, until a majority has answered
   std::int64_t lost_revision = 0;              ///< see note_lost_revision(), until it is reported
-  std::optional<WallTime> loss_accepted_at;    ///< see note_accepted_loss()
+  std::string accepted_loss;                   ///< see note_accepted_loss()
+  bool is_loss_suspected = false;              ///< see is_loss_suspected()
   std::optional<SteadyTime> new_id_at;         ///< when the cluster ID last changed
   bool is_interrupted = false;  ///< a majority has not answered at some time after `seen`
   DataChange unreported = DataChange::kNone;  ///< until events.cpp has read it

@@ -112,6 +112,7 @@ class TestCluster {
   void set_judgement(const model::Assessment& judged, bool needs_metrics_soon);
   /// Continues from this state, as after a restart of the monitor.
   void restore(JudgeStatePtr state) { state_ = std::move(state); }
+  JudgeState& state() { return *state_; }
   void step_wall_clock(std::chrono::seconds by) { wall_offset_ += by; }
 
   /// The members' metrics, as the rules of alerts receive them.

@@ -251,6 +251,7 @@ struct AlertingFormat {
     field.optional("by", note.by);
     field.optional("text", note.text);
     field.sparse("acknowledges", note.acknowledges);
+    field.sparse("accepted_loss", note.accepted_loss);
   }
 
   static void fields(model::CauseEvidence& evidence, auto& field) {

@@ -1,7 +1,13 @@
 // `incident`: alerts with a common cause.
+#include <algorithm>
+
+#include "base/printable_text.hpp"
 #include "cli/alerts/requests.hpp"
+#include "cli/command/confirmation.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/incident_text.hpp"
+#include "cli/output/print_json.hpp"
+#include "cli/output/screen.hpp"
 #include "cli/output/style.hpp"
 #include "cli/target/monitor_options.hpp"
 
@@ -17,6 +23,10 @@ struct IncidentListOptions : PeriodOptions {
 
 struct IncidentShowOptions : QueryOptions {
   AllFlag all{*this, "all evidence, the whole timeline, and how long each step took"};
+};
+
+struct AcceptLossOptions : NoteOptions {
+  Switch yes{*this, "yes", "Do not ask for confirmation."};
 };
 
 Result<Exit> list_incidents(const MonitorClient& monitor, const IncidentListOptions& options) {
@@ -57,6 +67,38 @@ Result<Exit> acknowledge_incidents(const MonitorClient& monitor, const HandlingO
   return acknowledge_each(monitor, options, "incidents");
 }
 
+// The ID is required even if there is only one loss: a pasted command may be about an earlier one.
+Result<Exit> accept_loss(const MonitorClient& monitor, const AcceptLossOptions& options) {
+  const auto& id = options.arguments.front();
+  ETCDMON_TRY(const auto answer, monitor.get<openapi::Losses>("/api/v1/losses"));
+  const auto loss = std::ranges::find(answer.losses, id, &openapi::Loss::id);
+  if (loss == answer.losses.end()) {
+    print_warning("nothing was changed: there is no unaccepted loss \"{}\"", printable_line(id));
+    for (const auto& other : answer.losses)
+      fmt::print(stderr, "{}", prose(fmt::format("Loss {}: ", other.id), other.summary, 2));
+    return Exit::kFailed;
+  }
+  fmt::print(options.output.is_json() ? stderr : stdout, "{}{}", prose("", loss->summary, 0),
+             prose("", loss->effect, 0));
+  if (!options.yes && !is_confirmed("accept the loss")) return Exit::kUsage;
+  const json body = {{"by", options.author()}, {"comment", options.comment.text()}};
+  ETCDMON_TRY(const auto accepted,
+              monitor.post(fmt::format("/api/v1/losses/{}/accept", url_escape(id)), body));
+  return print_answer(options.output, accepted, fmt::format("Loss {} accepted.\n", id));
+}
+
+Command accept_loss_command() {
+  Command command{"accept-loss", "LOSS", "give up the data that a cluster has lost",
+                  on_monitor(accept_loss)};
+  command.notes =
+      "After DataLost or DataRolledBack, next steps protect the members that may have the only "
+      "copy of the data.\nThis command says what will be lost, asks, and ends that protection. It "
+      "does not change anything in etcd.\n\nLOSS is the ID in the next step of `etcd-monitor "
+      "status`. A later loss has another ID.\n\nExit code 0: accepted; 1: failed; 2: invalid "
+      "flags or not confirmed.";
+  return command;
+}
+
 }  // namespace
 
 Command incident_command() {
@@ -78,7 +120,8 @@ Command incident_command() {
                       {"note", "ID...", "add the text of --comment to the timeline of an incident",
                        on_monitor(add_note)},
                       {"ack", "ID...", "acknowledge all alerts of an incident",
-                       on_monitor(acknowledge_incidents)}}};
+                       on_monitor(acknowledge_incidents)},
+                      accept_loss_command()}};
 }
 
 }  // namespace etcdmon::cli

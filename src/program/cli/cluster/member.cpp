@@ -3,7 +3,6 @@
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
-#include <iostream>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -15,6 +14,7 @@
 #include "cli/cluster/member_list.hpp"
 #include "cli/cluster/member_output.hpp"
 #include "cli/command/command.hpp"
+#include "cli/command/confirmation.hpp"
 #include "cli/command/interrupt.hpp"
 #include "cli/commands.hpp"
 #include "cli/target/chosen_cluster.hpp"
@@ -26,7 +26,6 @@
 #include "etcd/kv.hpp"
 #include "etcd/member_connections.hpp"
 #include "membership/change.hpp"
-#include "os/terminal.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::cli {
@@ -209,17 +208,6 @@ void use_remaining_members(etcd::ClusterConnectionOptions& options, const etcd::
   options.endpoints = std::move(endpoints);
 }
 
-bool is_confirmed() {
-  if (!os::is_terminal(os::kStdin)) {
-    print_warning("nothing was changed; pass --yes to confirm the plan");
-    return false;
-  }
-  fmt::print(stderr, "Continue? [y/N] ");
-  std::string answer;
-  std::getline(std::cin, answer);
-  return answer == "y" || answer == "Y" || answer == "yes";
-}
-
 Exit finish(const MemberRequest& request, const MemberReport& report, Exit exit) {
   if (request.json) fmt::print("{}", to_json_text(report));
   if (!report.error.empty()) print_warning("{}", printable_line(report.error));
@@ -366,7 +354,8 @@ Exit change_cluster(MemberRequest& request, const app::ClusterSettings& cluster,
     note_progress(request, "Nothing was changed (--dry-run).");
     return finish(request, report, Exit::kOk);
   }
-  if (!request.yes && !is_confirmed()) return finish(request, report, Exit::kUsage);
+  if (!request.yes && !is_confirmed("confirm the plan"))
+    return finish(request, report, Exit::kUsage);
   use_remaining_members(*connection, state, goal->leaving);
   BlockingConnections connections(*connection, request, cluster.metrics_url);
   // The question may have been open for a long time.

@@ -13,6 +13,7 @@
 
 #include "alert/rules/about_monitor.hpp"
 #include "api/alerts/incident_json.hpp"
+#include "api/alerts/losses.hpp"
 #include "api/detail/json_body.hpp"
 #include "api/http/cluster_parameter.hpp"
 #include "api/past/past_reader.hpp"
@@ -93,6 +94,14 @@ Response page_response(const Request& request, const std::shared_ptr<const std::
 
 }  // namespace
 
+void check_note(const model::IncidentNote& note, std::string_view field, JsonBody& body) {
+  if (note.text.size() > kLongestNote)
+    body.fail(fmt::format("{}: {} bytes; the limit is {}", field, note.text.size(), kLongestNote));
+  if (note.by.empty()) body.fail("author missing: set \"by\": \"your name\"");
+  if (note.by.size() > kLongestName)
+    body.fail(fmt::format("by: must be at most {} bytes", kLongestName));
+}
+
 void Incidents::add_to(HttpRouter& router) {
   using auth::Action;
   router.add({"GET", "/api/v1/incidents", Access::optional_cluster(Action::kRead),
@@ -107,6 +116,7 @@ void Incidents::add_to(HttpRouter& router) {
   router.add({"POST", "/api/v1/incidents/{id}/notes", Access::any_cluster(Action::kAlert),
               "add a note to the timeline of an incident"},
              this, &Incidents::add_note);
+  add_losses(router, sources_);
 }
 
 Result<Incidents::Filter> Incidents::read_filter(const Request& request) const {
@@ -340,11 +350,7 @@ Task<Response> Incidents::add_note(const Request& request, const Caller& caller,
                            .text = body->text("text")};
   if (note.text.find_first_not_of(" \t\r\n") == std::string::npos)
     body->fail("text missing: set \"text\": \"what you found or did\"");
-  if (note.text.size() > kLongestNote)
-    body->fail(fmt::format("text: {} bytes; the limit is {}", note.text.size(), kLongestNote));
-  if (note.by.empty()) body->fail("author missing: set \"by\": \"your name\"");
-  if (note.by.size() > kLongestName)
-    body->fail(fmt::format("by: must be at most {} bytes", kLongestName));
+  check_note(note, "text", *body);
   if (const auto error = body->error()) co_return refusal(request, *error);
   JsonWriter out;
   out.begin_object();

@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "api/alerts/incident_sources.hpp"
@@ -15,6 +16,11 @@
 #include "insight/incident/facts.hpp"
 
 namespace etcdmon::api {
+
+class JsonBody;
+
+/// Fails `body` if the note has no author or is too long. `field`: where its text comes from.
+void check_note(const model::IncidentNote& note, std::string_view field, JsonBody& body);
 
 /// Threads:  the loop only.
 /// Lifetime: outlives the router that it was added to; so do the references.
