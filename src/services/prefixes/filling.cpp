@@ -26,47 +26,61 @@ namespace {
 constexpr std::int64_t kMostPercent = 80;
 
 struct PrefixSample {
-  std::string prefix{};
   std::int64_t keys = 0;
   std::int64_t bytes = 0;
-  std::string writer{};
+  std::map<std::string, int> writers{};
+
+  void add(const SampledPages::Sample& sample, const wire::RangeResponse& page) {
+    std::int64_t read_bytes = 0;
+    for (int i = 0; i < sample.read; ++i) {
+      read_bytes += stored_bytes(page.kvs(i));
+      if (auto writer = snapshot::last_manager_of(page.kvs(i).value()); !writer.empty())
+        ++writers[std::move(writer)];
+    }
+    keys += sample.keys;
+    bytes += read_bytes * sample.keys / std::max(1, sample.read);
+  }
 };
 
-PrefixSample sample_of(std::string prefix, const wire::RangeResponse& page) {
-  PrefixSample sample{.prefix = std::move(prefix), .keys = page.count()};
-  std::map<std::string, int> writers;
-  for (const auto& kv : page.kvs()) {
-    sample.bytes += stored_bytes(kv);
-    if (auto writer = snapshot::last_manager_of(kv.value()); !writer.empty())
-      ++writers[std::move(writer)];
-  }
-  sample.bytes = sample.bytes * page.count() / std::max(1, page.kvs_size());
-  const auto most =
-      std::ranges::max_element(writers, {}, [](const auto& writer) { return writer.second; });
-  if (most != writers.end()) sample.writer = most->first;
-  return sample;
-}
+// By prefix, as in SampledPages::Sample.
+using PrefixSamples = std::map<std::string, PrefixSample>;
 
-Task<Result<std::vector<PrefixSample>>> sample_below(etcd::Kv& kv, std::string under,
-                                                     Deadline deadline) {
-  std::vector<PrefixSample> samples;
-  const ReadKeys read = [&kv, deadline](etcd::GetOptions options) {
-    return kv.get(std::move(options), deadline);
-  };
+Task<Result<PrefixSamples>> sample_below(const ReadKeys& read, std::string under) {
+  PrefixSamples samples;
   SampledPages pages(std::move(under));
   PrefixScanner scanner(read, pages);
   while (!scanner.done()) {
-    auto prefix = pages.prefix();
     const auto page = co_await scanner.next();
     if (!page) co_return page.error();
-    if (!prefix.empty()) samples.push_back(sample_of(std::move(prefix), *page));
+    if (const auto& sample = pages.sample()) samples[sample->prefix].add(*sample, *page);
   }
   co_return samples;
 }
 
-const PrefixSample* largest_of(const std::vector<PrefixSample>& samples) {
-  const auto largest = std::ranges::max_element(samples, {}, &PrefixSample::bytes);
-  return largest == samples.end() ? nullptr : &*largest;
+PrefixSample sum_under(std::string_view prefix, const PrefixSamples& samples) {
+  PrefixSample sum;
+  for (const auto& [each, sample] : samples) {
+    if (!each.starts_with(prefix)) continue;
+    sum.keys += sample.keys;
+    sum.bytes += sample.bytes;
+  }
+  return sum;
+}
+
+// The prefix is chosen by its own keys, but its figures include those of longer prefixes.
+LargestPrefix largest_of(const PrefixSamples& samples) {
+  const auto largest =
+      std::ranges::max_element(samples, {}, [](const auto& each) { return each.second.bytes; });
+  if (largest == samples.end()) return {};
+  const auto& [prefix, own] = *largest;
+  const auto size = prefix.empty() ? own : sum_under(prefix, samples);
+  const auto writer =
+      std::ranges::max_element(own.writers, {}, [](const auto& each) { return each.second; });
+  return {.prefix = prefix,
+          .keys = size.keys,
+          .bytes = size.bytes,
+          .writer = writer == own.writers.end() ? std::string() : writer->first,
+          .total = sum_under({}, samples).bytes};
 }
 
 constexpr std::uint64_t kNearlyFullPercent = 65;
@@ -93,26 +107,22 @@ bool is_full(const model::ClusterView& view) {
 
 }  // namespace
 
-Task<Result<LargestPrefix>> find_largest_prefix(etcd::ClusterConnection& connection,
-                                                Deadline deadline) {
-  etcd::Kv kv(connection);
-  const auto samples = co_await sample_below(kv, {}, deadline);
+Task<Result<LargestPrefix>> find_largest_prefix(ReadKeys read) {
+  const auto samples = co_await sample_below(read, {});
   if (!samples) co_return samples.error();
-  LargestPrefix found;
-  for (const auto& sample : *samples) found.total += sample.bytes;
-  const auto* const largest = largest_of(*samples);
-  if (largest == nullptr) co_return found;
-  auto chosen = *largest;
-  const auto parts = co_await sample_below(kv, chosen.prefix, deadline);
-  const auto* const part = parts ? largest_of(*parts) : nullptr;
-  const bool is_most =
-      part != nullptr && part->keys > 1 && part->bytes * 100 >= chosen.bytes * kMostPercent;
-  if (is_most) chosen = *part;
-  found.prefix = std::move(chosen.prefix);
-  found.keys = chosen.keys;
-  found.bytes = chosen.bytes;
-  found.writer = std::move(chosen.writer);
-  co_return found;
+  auto found = largest_of(*samples);
+  if (found.prefix.empty()) co_return found;
+  const auto parts = co_await sample_below(read, found.prefix);
+  if (!parts) co_return found;
+  auto part = largest_of(*parts);
+  // The first keys of a prefix may be much larger or smaller than those of its other parts.
+  if (sum_under({}, *parts).keys >= found.keys) {
+    found.total += part.total - found.bytes;
+    found.bytes = part.total;
+  }
+  part.total = found.total;
+  const bool is_most = part.keys > 1 && part.bytes * 100 >= found.bytes * kMostPercent;
+  co_return is_most ? part : found;
 }
 
 std::int64_t compacted_revision(const model::Observation& seen) {
@@ -162,23 +172,29 @@ std::optional<alert::Filling> describe_filling(const LargestPrefix& found, std::
   const auto available = static_cast<double>(in_use);
   const auto total = static_cast<double>(std::max(found.total, found.bytes));
   const bool is_data = total > 0 && total * 100 >= available * kDataPercent;
-  if (found.prefix.empty() || !is_data) return std::nullopt;
+  if (!is_data) return std::nullopt;
   // The sizes are estimated from some keys, so their sum may exceed the file.
   const auto bytes = static_cast<double>(found.bytes) * std::min(1.0, available / total);
   return alert::Filling{
       .prefix = found.prefix,
-      .text = fmt::format(
-          "{} has about {} of the {} in use, in {} keys{}{}.", printable_line(found.prefix),
-          human_bytes(static_cast<std::uint64_t>(bytes)), human_bytes(in_use), found.keys,
-          found.writer.empty() ? "" : ", mostly written by ", printable_line(found.writer)),
+      .text = fmt::format("{} about {} of the {} in use, in {} keys{}{}.",
+                          found.prefix.empty() ? "Keys without a prefix have"
+                                               : printable_line(found.prefix) + " has",
+                          human_bytes(static_cast<std::uint64_t>(bytes)), human_bytes(in_use),
+                          found.keys, found.writer.empty() ? "" : ", mostly written by ",
+                          printable_line(found.writer)),
       .live_bytes = static_cast<std::int64_t>(total)};
 }
 
 Task<std::optional<alert::Filling>> find_filling(etcd::ClusterConnection& connection,
                                                  model::ClusterViewPtr view) {
   if (!may_be_filled_by_keys(*view)) co_return std::nullopt;
-  const auto found =
-      co_await find_largest_prefix(connection, std::chrono::steady_clock::now() + kMaxReading);
+  etcd::Kv kv(connection);
+  const Deadline deadline = std::chrono::steady_clock::now() + kMaxReading;
+  const ReadKeys read = [&kv, deadline](etcd::GetOptions options) {
+    return kv.get(std::move(options), deadline);
+  };
+  const auto found = co_await find_largest_prefix(read);
   co_return found ? describe_filling(*found, view->metrics.db_size_in_use.value_or(0))
                   : std::nullopt;
 }

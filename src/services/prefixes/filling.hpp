@@ -12,6 +12,7 @@
 #include "base/clock.hpp"
 #include "base/result.hpp"
 #include "model/cluster_view.hpp"
+#include "prefixes/scan/scanner.hpp"
 
 namespace etcdmon::etcd {
 class ClusterConnection;
@@ -21,7 +22,9 @@ namespace etcdmon::prefixes {
 
 /// The prefix with the most data.
 struct LargestPrefix {
-  std::string prefix{};  ///< "/registry/events/payments/"; empty: the database has no keys
+  /// "/registry/events/payments/", and never "/". Empty: keys that lie directly below the root or
+  /// have no slash, or the database has no keys.
+  std::string prefix{};
   std::int64_t keys = 0;
   std::int64_t bytes = 0;  ///< of keys and values; estimated from some of them
   std::string writer{};    ///< the Kubernetes component that wrote most of these; empty: unknown
@@ -32,9 +35,8 @@ struct LargestPrefix {
 
 /// Sends up to two requests for each resource of Kubernetes, or for each prefix of two path
 /// segments; each reads at most 20 values from one member, without the quorum.
-/// Errors: those of Kv::get().
-Task<Result<LargestPrefix>> find_largest_prefix(etcd::ClusterConnection& connection,
-                                                Deadline deadline);
+/// Errors: those of `read`.
+Task<Result<LargestPrefix>> find_largest_prefix(ReadKeys read);
 
 /// The revision up to which a member has compacted the history; 0: none has, or it is unknown.
 std::int64_t compacted_revision(const model::Observation& seen);

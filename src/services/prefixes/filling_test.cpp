@@ -24,6 +24,9 @@ TEST(Filling, NamesThePrefixIfKeysFillTheDatabase) {
       {"EstimateOfAPartAboveThatOfTheWhole",
        {.prefix = "/a/b/", .keys = 7, .bytes = 130 * kMB, .total = 124 * kMB},
        "/a/b/ has about 62 MB of the 62 MB in use, in 7 keys."},
+      {"NoPrefix",
+       {.keys = 7, .bytes = 50 * kMB, .total = 60 * kMB},
+       "Keys without a prefix have about 50 MB of the 62 MB in use, in 7 keys."},
       {"History", {.prefix = "/a/", .keys = 7, .bytes = 20 * kMB, .total = 30 * kMB}, ""},
       {"NoKeys", {}, ""},
   };

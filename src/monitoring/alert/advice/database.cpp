@@ -122,9 +122,11 @@ Advice delete_keys(const AdviceCase& about, std::string_view then) {
   part.subject = filling.prefix;
   auto advice = inspect_prefix(part);
   advice.text = fmt::format(
-      "Compacting and defragmenting would free little space: delete unneeded keys under {}, or "
-      "raise `--quota-backend-bytes` on every member.{}",
-      printable_line(filling.prefix), then);
+      "Compacting and defragmenting would free little space: {}, or raise "
+      "`--quota-backend-bytes` on every member.{}",
+      filling.prefix.empty() ? "find out which keys are no longer needed"
+                             : "delete unneeded keys under " + printable_line(filling.prefix),
+      then);
   about.set_basis({"keys " + filling.prefix});
   return after_cause(filling.text, std::move(advice));
 }

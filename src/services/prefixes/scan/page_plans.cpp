@@ -40,16 +40,30 @@ std::string_view similar_prefix(const wire::RangeResponse& page) {
   return page.kvs(0).key().starts_with(segment) ? segment : std::string_view();
 }
 
-std::string_view sampled_prefix(std::string_view key, const std::string& under) {
+// Where a key is counted.
+struct KeyPlace {
+  std::string_view prefix;
+  /// The key lies directly under `prefix`, which may also have keys of longer prefixes.
+  bool is_direct = false;
+
+  bool operator==(const KeyPlace&) const = default;
+};
+
+bool is_root(std::string_view prefix) {
+  return prefix.empty() || prefix == "/";
+}
+
+KeyPlace place_of(std::string_view key, const std::string& under) {
   const KeyGrouping grouping{
       .prefix = under, .depth = under.empty() ? 2U : 1U, .by_resource = under.empty()};
   const auto prefix = grouping.group_of(key);
+  if (prefix != path_prefix(key, under, grouping.depth - 1)) return {prefix};
   // Keys such as "session:4f2a" have no slash that would end a prefix.
-  if (prefix == under) {
-    if (const auto end = end_of_segment(key, under.size()); end != std::string_view::npos)
-      return key.substr(0, end);
+  if (prefix == under || is_root(prefix)) {
+    if (const auto end = end_of_segment(key, prefix.size()); end != std::string_view::npos)
+      return {key.substr(0, end)};
   }
-  return prefix.empty() ? key : prefix;
+  return {prefix, true};
 }
 
 }  // namespace
@@ -99,20 +113,36 @@ SampledPages::SampledPages(std::string under)
     : under_(std::move(under)), rest_(etcd::KeyRange::prefix(under_)) {}
 
 etcd::GetOptions SampledPages::request() const {
-  if (prefix_.empty()) return {.range = rest_, .limit = 1, .keys_only = true};
-  return {.range = etcd::KeyRange::prefix(prefix_), .limit = kSample};
+  if (!end_) return {.range = rest_, .limit = 1, .keys_only = true};
+  return {.range = {rest_.key, *end_}, .limit = kSample};
 }
 
 void SampledPages::advance(const wire::RangeResponse& page, std::int64_t /*limit*/) {
-  if (prefix_.empty()) {
+  sample_.reset();
+  if (!end_) {
     done_ = page.kvs().empty();
-    if (!done_) prefix_ = sampled_prefix(page.kvs(0).key(), under_);
+    if (done_) return;
+    rest_.key = page.kvs(0).key();
+    end_ = etcd::KeyRange::prefix(std::string(place_of(rest_.key, under_).prefix)).end;
     return;
   }
-  rest_.key = etcd::KeyRange::prefix(std::exchange(prefix_, {})).end;
-  ++sampled_;
-  done_ = rest_.key == rest_.end || rest_.key == etcd::KeyRange::all().end ||
-          sampled_ == kMaxSampledPrefixes;
+  const auto first = std::exchange(rest_.key, *std::exchange(end_, std::nullopt));
+  const auto place = place_of(first, under_);
+  sample_ = {is_root(place.prefix) ? std::string() : std::string(place.prefix), page.count(),
+             page.kvs_size()};
+  bool is_past_prefix = true;
+  if (place.is_direct) {
+    // Such keys say nothing about those of a longer prefix, or about the rest of the database.
+    const auto other = std::ranges::find_if(
+        page.kvs(), [&](const wire::KeyValue& kv) { return place_of(kv.key(), under_) != place; });
+    if (other != page.kvs().end() || (is_root(place.prefix) && page.more())) {
+      sample_->keys = sample_->read = static_cast<int>(other - page.kvs().begin());
+      rest_.key = other != page.kvs().end() ? other->key() : page.kvs().rbegin()->key() + '\0';
+      is_past_prefix = false;
+    }
+  }
+  const bool is_at_end = rest_.key == rest_.end || rest_.key == etcd::KeyRange::all().end;
+  done_ = ++sampled_ == kMaxSampledPrefixes || (is_past_prefix && is_at_end);
 }
 
 }  // namespace etcdmon::prefixes

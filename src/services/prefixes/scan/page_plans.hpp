@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "etcd/kv.hpp"
@@ -57,22 +58,31 @@ class LargePages final : public PagePlan {
 };
 
 /// Two requests for each prefix below `under`: one finds its first key, and the other counts its
-/// keys and reads 20 of them.
+/// keys and reads 20 of them. No key is counted twice.
 class SampledPages final : public PagePlan {
  public:
+  struct Sample {
+    /// Empty: keys directly below the root, or without any slash. Several samples may have the same
+    /// prefix, if keys of longer prefixes lie between them.
+    std::string prefix{};
+    std::int64_t keys = 0;
+    int read = 0;  ///< so many of them are at the beginning of the page
+  };
+
   explicit SampledPages(std::string under);
 
   bool done() const override { return done_; }
   etcd::GetOptions request() const override;
   void advance(const wire::RangeResponse& page, std::int64_t limit) override;
 
-  /// The prefix of which the next page is a sample; empty: the next page only finds a prefix.
-  const std::string& prefix() const { return prefix_; }
+  /// What the last page stands for; nullopt: it has only found a prefix.
+  const std::optional<Sample>& sample() const { return sample_; }
 
  private:
   std::string under_;
   etcd::KeyRange rest_;
-  std::string prefix_{};
+  std::optional<std::string> end_{};  ///< of the next sample; nullopt: its prefix is not found yet
+  std::optional<Sample> sample_{};
   int sampled_ = 0;
   bool done_ = false;
 };

@@ -9,6 +9,7 @@
 #include <gtest/gtest.h>
 
 #include "async/testing/run.hpp"
+#include "prefixes/filling.hpp"
 #include "prefixes/scan/page_plans.hpp"
 #include "wire/rpc.pb.h"
 
@@ -101,8 +102,44 @@ TEST(PrefixScanner, SamplesEachPrefixWithTwoRequests) {
   for (const auto& request : member.requests) {
     if (!request.keys_only) sampled.push_back(request.range.key);
   }
-  EXPECT_THAT(sampled, ElementsAre("/app/jobs/", "/registry/a.io/widgets/", "session:"));
+  EXPECT_THAT(sampled, ElementsAre("/app/jobs/0", "/registry/a.io/widgets/0", "session:0"));
   EXPECT_EQ(member.requests.size(), 7U) << "the last one finds no more keys";
+}
+
+TEST(LargestPrefix, IsNeverWiderThanTheKeysThatHaveTheData) {
+  const struct {
+    const char* name;
+    const char* large;               ///< followed by 50 numbers
+    std::vector<std::string> small;  ///< whole keys
+    const char* prefix;
+  } table[] = {
+      {"a key below the root comes first", "/blobs/", {"/app-version"}, "/blobs/"},
+      {"a key below the root comes last", "/blobs/", {"/version"}, "/blobs/"},
+      {"the root is a key", "/blobs/", {"/"}, "/blobs/"},
+      {"a key equals the prefix", "/app/blobs/", {"/app/", "/app/blobs/"}, "/app/blobs/"},
+      {"without its slash", "/app/blobs/", {"/app", "/app/blobs"}, "/app/blobs/"},
+      {"keys beside the prefix", "/app/blobs/", {"/app/a", "/app/z"}, "/app/blobs/"},
+      {"keys beside a part", "/a/b/c/", {"/a/b/a", "/a/b/z"}, "/a/b/c/"},
+      {"k3s", "/registry/pods/", {"/registry/health", "compact_rev_key"}, "/registry/pods/"},
+      {"no leading slash", "blobs/", {"b", "blobs", "version"}, "blobs/"},
+      {"colons", "session:", {"s", "session"}, "session:"},
+      {"no slashes", "blob", {"/app/config", "version"}, ""},
+      {"all below the root", "/blob", {"/app/config", "/z/config"}, ""},
+  };
+  for (const auto& row : table) {
+    SCOPED_TRACE(row.name);
+    ScannedKeys member;
+    for (int i = 0; i < 50; ++i)
+      member.stored[fmt::format("{}{}", row.large, i)] = std::string(10'000, 'x');
+    for (const auto& key : row.small) member.stored[key] = "v";
+    const ReadKeys read = [&](etcd::GetOptions options) { return member.get(std::move(options)); };
+    Loop loop;
+    const auto found = async::test::run(loop, find_largest_prefix(read));
+    ASSERT_TRUE(found);
+    EXPECT_EQ(found->prefix, row.prefix);
+    EXPECT_NEAR(static_cast<double>(found->bytes), 500'000, 25'000);
+    EXPECT_NEAR(static_cast<double>(found->total), 500'000, 25'000) << "no key is counted twice";
+  }
 }
 
 }  // namespace
