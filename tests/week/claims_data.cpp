@@ -304,10 +304,10 @@ constexpr auto kDataClaims = std::to_array<Claim>({
     {"Then find out which client is writing so much", &has_large_database},
     {"If it soon fills up again, delete keys or raise `--quota-backend-bytes`", kIsFull},
     {"Defragment only when all members are healthy", &any<&lacks_member, kHasNoQuorum>},
-    {"Set `--auto-compaction-retention=1h` on every member, so that old revisions are deleted "
-     "automatically",
+    {"Set `--auto-compaction-mode=periodic --auto-compaction-retention=1h` on every member (as "
+     "variables or file keys if etcd uses those)",
      kIsNotCompacted},
-    {"This command deletes them once", kIsNotCompacted},
+    {"This command deletes the old revisions once", kIsNotCompacted},
     {"Compare the hashes of the remaining members", kHasCorruptAlarm},
     {"Do not disarm the alarm yet", &all<kHasCorruptAlarm, &has_different_data>},
     {"Do not disarm: CORRUPT is active too, and disarming clears both alarms",

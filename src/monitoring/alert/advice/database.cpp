@@ -18,6 +18,13 @@ namespace {
 constexpr std::string_view kSpaceTouches =
     "old revisions; each member in turn is unavailable while it is defragmented";
 
+// In revision mode, etcd reads "1h" as a number of revisions. It ignores flags if it has a file,
+// and refuses to start if a flag and a variable set the same option.
+constexpr std::string_view kAutoCompaction =
+    "`--auto-compaction-mode=periodic --auto-compaction-retention=1h` on every member (as "
+    "variables "
+    "or file keys if etcd uses those)";
+
 using Remedy = SpacePlan::Remedy;
 
 Members promoted_learners(const AdviceFacts& facts) {
@@ -90,7 +97,7 @@ Advice with_prevention(Advice step, const AdviceFacts& facts, bool is_full) {
         "ClusterRoleBinding.";
   } else if (facts.never_compacted && !facts.run_by->is_kubernetes &&
              !facts.run_by->sets_auto_compaction) {
-    step.then = "To prevent it, set `--auto-compaction-retention=1h` on every member.";
+    step.then = fmt::format("To prevent it, set {}.", kAutoCompaction);
   } else if (step.touches.starts_with(kSpaceTouches)) {
     step.then = is_full ? "If it soon fills up again, delete keys or raise `--quota-backend-bytes`."
                         : "Then find out which client is writing so much.";
@@ -255,8 +262,7 @@ Advice compact_once(const AdviceCase& about) {
       about.facts.run_by->sets_auto_compaction
           ? "Old revisions accumulate faster than auto-compaction deletes them. This command "
             "deletes them now."
-          : "Set `--auto-compaction-retention=1h` on every member, so that old revisions are "
-            "deleted automatically. This command deletes them once.",
+          : fmt::format("Set {}. This command deletes the old revisions once.", kAutoCompaction),
       {compact_command(about)}, "old revisions; watchers that are behind must relist");
 }
 

@@ -103,6 +103,27 @@ TEST(FullDatabase, NeedsFewerKeysOnlyIfTheLiveOnesDoNotFit) {
   }
 }
 
+TEST(FullDatabase, OnlyLooksAtKeysThatHaveNoPrefix) {
+  AdvisedCluster cluster;
+  cluster.facts.filling = {.text = "They fill it."};
+  cluster.facts.space = plan_for({100, 100, 100}, 100, Compaction::kEarlier, 95);
+  const auto step = cluster.advice("AlarmNospace", "s3");
+  EXPECT_THAT(step.text, testing::Not(testing::HasSubstr("delete")));
+  EXPECT_THAT(step.command, testing::EndsWith(" du --depth=1 ''"));
+}
+
+TEST(AutoCompaction, IsAdvisedWithItsMode) {
+  AdvisedCluster cluster;
+  cluster.facts.never_compacted = true;
+  for (const auto* rule : {"AlarmNospace", "DatabaseSize", "CompactionStalled"}) {
+    const auto step = cluster.advice(rule, "s1");
+    EXPECT_THAT(
+        step.text + step.then,
+        testing::HasSubstr("--auto-compaction-mode=periodic --auto-compaction-retention=1h"))
+        << rule;
+  }
+}
+
 TEST(CorruptAlarm, WithoutAMemberSaysWhenToDisarmIt) {
   const auto step = AdvisedCluster().advice("AlarmCorrupt");
   EXPECT_THAT(step.text, testing::StartsWith("Do not disarm the alarm yet."));

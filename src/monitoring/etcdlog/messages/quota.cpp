@@ -60,7 +60,8 @@ std::vector<KnownMessage> quota_messages() {
            "then lists the objects again, which is normal after a restart.",
        .next = "No action is needed if this is rare. A custom client must read the keys again and "
                "watch from "
-               "the new revision. To retain more history, raise `--auto-compaction-retention`.",
+               "the new revision. To retain more history, raise `--auto-compaction-retention`. It "
+               "counts revisions if `--auto-compaction-mode` is `revision`.",
        .command = kShowStatus,
        .runbook = "SlowWatchers",
        .sample = "etcdserver: mvcc: required revision has been compacted"},
