@@ -36,7 +36,7 @@ TEST(StartDiagnosis, SetsDataAsideOnlyIfAQuorumOfItsClusterHasAnswered) {
     EXPECT_THAT(advice_for({serving_site(1, 0xc, {1, 2, 3}, 5), failed_site(3, error)}),
                 AllOf(HasSubstr("10.0.0.3: Stop m3, and set its data aside. systemctl stop etcd && "
                                 "mv /data/member /data/member.old-"),
-                      HasSubstr("member replace m3 --peer-urls=http://10.0.0.3:2380 --no-wait "
+                      HasSubstr("member replace 3 --peer-urls=http://10.0.0.3:2380 --no-wait "
                                 "[http://10.0.0.1:2379]")));
     EXPECT_THAT(advice_for({serving_site(1, 0xd, {1, 2, 3}, 5), failed_site(3, error)}),
                 keeps_all_data())
@@ -146,7 +146,7 @@ TEST(StartDiagnosis, BlamesTheDatabaseForAMemoryFaultOnlyDuringTheStart) {
                                   "fatal error: fault"})});
   };
   EXPECT_THAT(advice_after("opened backend db"),
-              AllOf(testing::StartsWith("database-damaged"), HasSubstr("member replace m3")));
+              AllOf(testing::StartsWith("database-damaged"), HasSubstr("member replace 3")));
   EXPECT_THAT(advice_after("ready to serve client requests"),
               AllOf(testing::StartsWith("unknown"), keeps_all_data()));
 }
@@ -334,7 +334,7 @@ TEST(StartDiagnosis, MentionsTheReplacementOfAnUnreachedHostIfTheOthersHaveAQuor
   };
   EXPECT_THAT(questions(true, PortState::kUnknown),
               has_in_order({"Run this check on the host of m3", "Only if m3 is lost for good",
-                            "member replace m3 [http://10.0.0.1:2379,http://10.0.0.2:2379]"}));
+                            "member replace 3 [http://10.0.0.1:2379,http://10.0.0.2:2379]"}));
   EXPECT_THAT(questions(false, PortState::kUnknown), Not(HasSubstr("lost for good")));
   EXPECT_THAT(questions(true, PortState::kRejects), Not(HasSubstr("lost for good")));
 }
@@ -348,7 +348,7 @@ TEST(StartDiagnosis, PrefersAQuorumToOtherDataOfAnEmptyMember) {
                            {start_line(3), fatal_line("member 3 has already been bootstrapped")})});
   };
   for (const auto* const kind : {"kind docker", "kind systemd"}) {
-    EXPECT_THAT(advice(kind, true), has_in_order({"data-lost", "member replace m3"}));
+    EXPECT_THAT(advice(kind, true), has_in_order({"data-lost", "member replace 3"}));
     EXPECT_THAT(advice(kind, false), has_in_order({"wrong-data-dir", "\n", "old_m3"}));
   }
 }

@@ -141,7 +141,7 @@ const std::vector<StepCase> kSteps = {
      "replace the "
      "member with this command, which also prints how to start etcd on the new host. If its "
      "address is different, add `--peer-urls=URL`.\n"
-     "mon$ etcd-monitor member replace s3 --config=/c\n"
+     "mon$ etcd-monitor member replace a3 --config=/c\n"
      "(the member list: s3 leaves the cluster)"},
     {"MemberUnreachable", "s3",
      [](AdvisedCluster& cluster) {
@@ -156,7 +156,7 @@ const std::vector<StepCase> kSteps = {
      "join --control-plane`.\n"
      "mon$ (read -rsp 'Password of root: ' ETCD_MONITOR_PASSWORD; echo; export "
      "ETCD_MONITOR_PASSWORD\n"
-     "etcd-monitor member remove s3 --endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379 "
+     "etcd-monitor member remove a3 --endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379 "
      "--user=root)\n"
      "(the member list: s3 leaves the cluster)"},
     {"QuorumLost", "", majority_is_down,
@@ -222,7 +222,7 @@ const std::vector<StepCase> kSteps = {
      "Promote s3 with this command.\n"
      "mon$ etcd-monitor ctl --config=/c member promote a3\n"
      "(the member list: s3 becomes a voting member)\n"
-     "To remove it instead, run: etcd-monitor member remove s3 --config=/c"},
+     "To remove it instead, run: etcd-monitor member remove a3 --config=/c"},
     {"Partition", "",
      [](AdvisedCluster& cluster) {
        // At first, only one of its links is known to be cut.
@@ -327,13 +327,14 @@ const std::vector<StepCase> kSteps = {
      "the runbook says.\n"
      "mon$ (read -rsp 'Password of root: ' ETCDCTL_PASSWORD; echo; export ETCDCTL_PASSWORD\n"
      "etcd-monitor ctl --config=/c --endpoints=https://10.0.0.3:2379 --user=root snapshot save "
-     "./s3.db &&\n"
+     "./s3-$(date +%s).db &&\n"
      "etcd-monitor ctl --config=/c --endpoints=https://10.0.0.1:2379 --user=root snapshot save "
-     "./s1.db)\n"
+     "./s1-$(date +%s).db)\n"
      "(nothing in etcd; writes files to the current directory)"},
     {"BackupAge", "", as_it_is,
      "Take a backup now, then find out why the scheduled one failed.\n"
-     "mon$ etcd-monitor ctl --config=/c --endpoints=http://10.0.0.2:2379 snapshot save ./s2.db\n"
+     "mon$ etcd-monitor ctl --config=/c --endpoints=http://10.0.0.2:2379 snapshot save ./s2-$(date "
+     "+%s).db\n"
      "(nothing in etcd; writes files to the current directory)"},
     {"etcdHighFsyncDurations", "s1", as_it_is,
      "Check the disk of s1: stop or move other programs that use it. It is the leader, so it "

@@ -63,14 +63,17 @@ bool may_defragment(const AdviceFacts& facts) {
   return facts.has_quorum != false && absent_voters(facts).empty();
 }
 
+// The endpoints may lead to another cluster by the time the command is run.
 OwnCommand compact_command(const AdviceCase& about) {
-  return for_cluster(about, fmt::format("ctl compaction --physical {}", about.revision));
+  auto command = fmt::format("ctl compaction --physical {}", about.revision);
+  if (const auto id = about.facts.cluster_id; !id.none()) command += " --cluster-id=" + to_hex(id);
+  return for_cluster(about, std::move(command));
 }
 
-std::string file_of(const std::string& name) {
-  auto file = name + ".db";
-  std::ranges::replace(file, '/', '_');
-  return shell_word("./" + file);
+// `snapshot save` overwrites its file, and the member may have lost its data before a second run.
+std::string file_of(std::string name) {
+  std::ranges::replace(name, '/', '_');
+  return shell_word("./" + name) + "-$(date +%s).db";
 }
 
 OwnCommand save_command(const AdvisedMember& member) {
@@ -93,7 +96,7 @@ Advice with_prevention(Advice step, const AdviceFacts& facts, bool is_full) {
   // A pod ends by a write, but a binding by a deletion, which a full database still accepts.
   if (facts.run_by->is_kubernetes && is_full) {
     step.then =
-        "To stop an application that writes too much, delete its RoleBinding or "
+        "To stop an application that writes too much, save and delete its RoleBinding or "
         "ClusterRoleBinding.";
   } else if (facts.never_compacted && !facts.run_by->is_kubernetes &&
              !facts.run_by->sets_auto_compaction) {

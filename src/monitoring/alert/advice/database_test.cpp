@@ -32,6 +32,15 @@ TEST(AutoCompaction, IsNotAdvisedForTheDemoWhichSetsIt) {
   }
 }
 
+TEST(Compaction, IsBoundToItsCluster) {
+  AdvisedCluster cluster;
+  model::Observation seen;
+  seen.membership.cluster_id = ClusterId{0xc1};
+  cluster.facts.cluster_id = advice_facts(seen, {}).cluster_id;
+  for (const auto* rule : {"AlarmNospace", "DatabaseSize", "CompactionStalled"})
+    EXPECT_THAT(cluster.advice(rule, "s1").command, testing::HasSubstr(" --cluster-id=c1")) << rule;
+}
+
 TEST(Compaction, IsNotPromisedToHelpIfLiveKeysMayFillTheDatabase) {
   for (const auto* rule : {"AlarmNospace", "QuotaSteps"}) {
     AdvisedCluster cluster;
@@ -142,11 +151,12 @@ TEST(TwoClusters, AreBothSavedBeforeAnythingIsMoved) {
   for (const auto* member : {"", "s1"}) {
     const auto advice = cluster.advice("ClusterIdMismatch", member);
     EXPECT_THAT(advice.text, testing::HasSubstr("do not move or delete any data yet"));
-    EXPECT_EQ(
-        advice.command,
-        "etcd-monitor ctl --config=/c --endpoints=http://10.0.0.1:2379 snapshot save ./m1-a1.db "
-        "&&\n"
-        "etcd-monitor ctl --config=/c --endpoints=http://10.0.0.2:2379 snapshot save ./b2.db");
+    EXPECT_EQ(advice.command,
+              "etcd-monitor ctl --config=/c --endpoints=http://10.0.0.1:2379 snapshot save "
+              "./m1-a1-$(date +%s).db "
+              "&&\n"
+              "etcd-monitor ctl --config=/c --endpoints=http://10.0.0.2:2379 snapshot save "
+              "./b2-$(date +%s).db");
   }
 }
 

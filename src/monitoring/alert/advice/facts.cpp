@@ -146,6 +146,7 @@ std::optional<std::pair<model::RejectionReason, MemberId>> rejection_in(
 AdviceFacts advice_facts(const model::Observation& seen, const model::Assessment& assessment) {
   AdviceFacts facts;
   facts.cluster = printable_line(seen.cluster);
+  facts.cluster_id = seen.membership.cluster_id.value_or(ClusterId{});
   const auto count = std::min(seen.members.size(), assessment.members.size());
   for (std::size_t i = 0; i < count; ++i) {
     if (seen.members[i].entry.id.none()) continue;

@@ -87,6 +87,7 @@ struct Filling {
 
 struct AdviceFacts {
   std::string cluster;
+  ClusterId cluster_id{};              ///< none(): unknown
   std::vector<AdvisedMember> members;  ///< by name
   std::vector<std::string> endpoints;  ///< configured: for commands while no member is known
   int voters = 0;

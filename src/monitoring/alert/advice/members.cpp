@@ -105,16 +105,12 @@ Advice repair_own_path(const AdvisedMember& member, const EtcdAccess& access) {
       test_port(address));
 }
 
-std::string word_for(const AdviceFacts& facts, const AdvisedMember& member) {
-  const auto same_name = std::ranges::count(facts.members, member.name, &AdvisedMember::name);
-  return same_name == 1 ? shell_word(member.name) : to_hex(member.id);
-}
-
-// The command prints its plan and asks before it changes anything.
+// The command prints its plan and asks before it changes anything. It has the ID, because the
+// replacement may have the same name when someone runs it again.
 Advice replace_member(const AdviceCase& about, const AdvisedMember& member) {
   const auto rejoin = about.facts.run_by->rejoin;
-  const auto command = fmt::format("member {} {}", rejoin.empty() ? "replace" : "remove",
-                                   word_for(about.facts, member));
+  const auto command =
+      fmt::format("member {} {}", rejoin.empty() ? "replace" : "remove", to_hex(member.id));
   return own_step(
       about,
       fmt::format("Start the host of {}, and do not restart any other member. If the host is "
@@ -431,7 +427,7 @@ Advice promote_learner(const AdviceCase& about) {
                        {for_cluster(about, "ctl member promote " + to_hex(member->id))},
                        fmt::format("the member list: {} becomes a voting member", member->name));
   return with_fallback(about, std::move(step), "To remove it instead",
-                       "member remove " + word_for(about.facts, *member));
+                       "member remove " + to_hex(member->id));
 }
 
 Advice repair_links(const AdviceCase& about) {

@@ -193,7 +193,8 @@ std::vector<KnownMessage> start_messages() {
            "The database contains keys from the old v2 API, which this version cannot read.",
        .meaning = "etcd does not start. etcd 3.6 and later have no v2 API.",
        .next =
-           "Start the old version again, delete the v2 keys with `ETCDCTL_API=2 etcdctl`, "
+           "Copy the data directory, and start the old version again. Migrate the v2 keys that you "
+           "need, delete them with `ETCDCTL_API=2 etcdctl`, "
            "and restart it once with `--snapshot-count=1`. Retry the upgrade when `etcdutl check "
            "v2store` finds nothing.",
        .lookup = Lookup::kLog,
@@ -208,7 +209,8 @@ std::vector<KnownMessage> start_messages() {
            "The write-ahead log contains requests from the old v2 API, which 3.6 cannot replay.",
        .meaning = "etcd does not start. Deleting the v2 keys is not enough: the requests stay in "
                   "the log until the next raft snapshot.",
-       .next = "Start 3.5 again, delete any v2 keys that are left, and restart it with "
+       .next = "Copy the data directory. Start 3.5 again, migrate or delete any v2 keys that are "
+               "left, and restart it with "
                "`--snapshot-count=1` and without `--enable-v2`. Write a few keys so that it takes "
                "a snapshot, then remove the flag. Retry the upgrade when `etcdutl check v2store` "
                "from the latest 3.5 finds nothing.",

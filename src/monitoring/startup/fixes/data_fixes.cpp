@@ -64,14 +64,16 @@ class JoinPlan {
         must_remove && can_be_stopped(subject) && old == subject.name() && !adds_itself;
     if (must_remove && !is_replaced)
       add_own(subject, fmt::format("Remove the old {} from the member list.", old),
-              "member remove " + shell_word(old), kRemovalIsFinal);
+              "member remove " + to_hex(entry->id), kRemovalIsFinal);
     prepare(subject);
     if (is_replaced)
       add_own(subject, fmt::format("Replace {} in the member list.", old),
-              member_command("replace", subject, " --no-wait"), kRemovalIsFinal);
+              fmt::format("member replace {} --peer-urls={} --no-wait", to_hex(entry->id),
+                          shell_word(subject.peer_url())),
+              kRemovalIsFinal);
     else if (!is_expected && !adds_itself)
       add_own(subject, fmt::format("Add {} to the member list.", subject.name()),
-              member_command("add", subject, " --no-wait"),
+              add_command(subject) + " --no-wait",
               "Remove the new member with `etcd-monitor member remove`.");
     add_empty_start(steps_, subject);
     if ((is_expected && !entry->learner) || adds_itself) return;
@@ -83,7 +85,7 @@ class JoinPlan {
                 {.text = fmt::format("Wait until {} has caught up, and make it a voter. "
                                      "Ignore what this command says about starting it.",
                                      subject.name()),
-                 .command = situation_.own_command(member_command("add", subject), reached)}));
+                 .command = situation_.own_command(add_command(subject), reached)}));
   }
 
   // A pod restarts at any moment. With the new settings and no entry in the member list, it fails
@@ -106,10 +108,9 @@ class JoinPlan {
     if (!subject.has_data().is_no() || steps_.size() > before) add_set_aside(steps_, subject);
   }
 
-  static std::string member_command(std::string_view verb, const Subject& subject,
-                                    std::string_view flag = {}) {
-    return fmt::format("member {} {} --peer-urls={}{}", verb, shell_word(subject.name()),
-                       shell_word(subject.peer_url()), flag);
+  static std::string add_command(const Subject& subject) {
+    return fmt::format("member add {} --peer-urls={}", shell_word(subject.name()),
+                       shell_word(subject.peer_url()));
   }
 
   void add_own(const Subject& subject, std::string text, const std::string& command,
@@ -242,8 +243,7 @@ std::optional<FixStep> mention_of_replacement(const Situation& situation, const 
       keeper == nullptr ? nullptr : entry_of(gone, keeper->answered_members());
   if (entry == nullptr || entry->name.empty()) return {};
   const auto command = [&](std::string_view verb) {
-    return situation.own_command(fmt::format("member {} {}", verb, shell_word(entry->name)),
-                                 keeper);
+    return situation.own_command(fmt::format("member {} {}", verb, to_hex(entry->id)), keeper);
   };
   const auto rejoin = keeper->run_by().rejoin;
   const auto way_out =

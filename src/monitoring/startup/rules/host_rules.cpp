@@ -30,8 +30,10 @@ FixStep stop_other(const Subject& subject, const HostProcess& other) {
   if (other.name == "etcd") {
     const bool has_own_service =
         contains(other.service, "etcd") && other.service != subject.report().service + ".service";
+    // Another program may have the process ID by the time the command is run.
     step.command = has_own_service ? "systemctl disable --now " + shell_word(other.service)
-                                   : "kill " + shell_word(other.pid);
+                                   : fmt::format("grep -qx etcd /proc/{0}/comm && kill {0}",
+                                                 shell_word(other.pid));
     if (has_own_service)
       step.undo = fmt::format("Run `systemctl enable --now {}`.", shell_word(other.service));
   }

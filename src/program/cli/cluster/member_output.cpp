@@ -64,7 +64,8 @@ std::string start_text(const MemberReport& report, const distribution::Distribut
     return flags;
   }
   std::string text =
-      "Run on the host of the new member, whose data and WAL directories must be empty:\n\n  etcd";
+      "The data and WAL directories of the new member must be empty. Rename old data instead of "
+      "deleting it.\nRun on its host:\n\n  etcd";
   for (const auto& setting : settings)
     text += fmt::format(" \\\n    --{}={}", setting.flag, backup::shell_word(setting.value));
   text += "\n\nor set these environment variables:\n\n";
