@@ -41,6 +41,14 @@ constexpr std::ptrdiff_t kMaxLeaderMoves = 3;
 constexpr std::ptrdiff_t kMaxInterruptions = 3;
 
 constexpr auto* kWouldNotHelp = "It would not help: the live keys do not fit in the quota.";
+constexpr auto* kOtherMembers = "The members that it was planned for are no longer in the cluster.";
+
+// A restore gives all members new IDs. An approval does not carry over to that cluster.
+bool has_lost_its_members(const Plan& plan, const ClusterState& state) {
+  const auto is_member = [&state](MemberId id) { return state.find(id) != nullptr; };
+  return defragments(plan.kind) && !plan.members.empty() &&
+         std::ranges::none_of(plan.members, is_member);
+}
 
 Decision wait(Obstacle obstacle) {
   return {.why = std::move(obstacle.text), .reason = obstacle.reason};
@@ -166,6 +174,7 @@ Decision review_proposal(const RemediationSettings& settings, const Memory& memo
   if (objections.is_blocked_by(Wait::kTooMuchData)) return end(kCancelled, kWouldNotHelp);
   auto& [blockers, risks] = objections;
   if (!blockers.empty()) return wait(std::move(blockers.front()));
+  if (has_lost_its_members(plan, facts.state)) return end(kCancelled, kOtherMembers);
   const auto needed = needed_repairs(with_margin(settings), facts);
   const bool is_needed = std::ranges::any_of(
       needed, [&plan](const Plan& other) { return is_same_repair(plan, other); });
@@ -420,6 +429,7 @@ Decision continue_plan(const RemediationSettings& settings, const Memory& memory
   if (!objections.blockers.empty())
     return pause(plan, facts, std::move(objections.blockers.front()));
   if (is_interrupted) return record_outcome(plan, facts.state, now);
+  if (has_lost_its_members(plan, facts.state)) return end(kCancelled, kOtherMembers);
   auto next = next_step_of(settings, plan, facts);
   if (next.what != Decision::What::kStep) return next;
   if (was_interrupted_too_often(plan))

@@ -7,6 +7,7 @@
 
 #include "repair/decision.hpp"
 #include "repair/testing/clusters.hpp"
+#include "repair/testing/plans.hpp"
 
 namespace etcdmon::repair {
 namespace {
@@ -48,6 +49,18 @@ TEST(RepairSafety, AsksForAnApprovalOfAJudgementCall) {
     EXPECT_EQ(next().what, What::kWait) << "the approval did not name this risk";
     plan.state = Plan::State::kProposed;
     EXPECT_THAT(next().why, HasSubstr("There is a new risk"));
+  }
+}
+
+TEST(RepairSafety, AnApprovalDoesNotCarryOverToOtherMembers) {
+  for (const auto state : {Plan::State::kProposed, Plan::State::kRunning}) {
+    auto plan = test::running(Kind::kRecoverSpace);
+    plan.state = state;
+    plan.members = {MemberId{7}, MemberId{8}, MemberId{9}};
+    const auto decision =
+        decide(test::all_repairs(), {.current = plan}, {.state = test::full()}, test::now());
+    EXPECT_EQ(decision.what, What::kEnd);
+    EXPECT_THAT(decision.why, HasSubstr("no longer in the cluster"));
   }
 }
 
