@@ -712,6 +712,7 @@ def serves_less_than_the_monitor_has_seen(stage):
     start_empty_and_write(stage, only)
     require(lambda: "DataLost" in stage.type("etcd-monitor alerts list -o json || true"), 90, "the alert", pause=2)
     stage.wait_for_cause("started-empty", ["m1"])
+    assert "Afterwards, check" not in stage.type(f"etcd-monitor check --hosts {stage.flags} || true")
 
 
 @case

@@ -134,7 +134,7 @@ std::string question_text(const startup::OpenQuestion& question,
 }
 
 std::string hosts_text(const std::string& cluster, const startup::StartDiagnosis& diagnosis,
-                       const std::string& again) {
+                       const startup::StartFacts& facts) {
   auto text =
       fmt::format("{}: {}\n", cluster, count_of_members(diagnosis)) + table_of_sites(diagnosis);
   for (const auto& finding : diagnosis.findings) text += start_finding_text(finding);
@@ -147,7 +147,10 @@ std::string hosts_text(const std::string& cluster, const startup::StartDiagnosis
         "\nHosts are read with ssh, as root or with sudo; --run-with names another program. For "
         "containers, add\n"
         "--distribution=statefulset or docker, and --host with the name of a pod or service.\n";
-  return text + fmt::format("\n{}:\n  {}\n", conclusion_of(diagnosis), again);
+  // A plain `check` does not know about the loss, and would say to start the stopped members.
+  if (!diagnosis.findings.empty() && (facts.loss || facts.is_rolled_back)) return text;
+  return text +
+         fmt::format("\n{}:\n  {}\n", conclusion_of(diagnosis), facts.commands.run("check", {}));
 }
 
 json hosts_json(const std::string& cluster, const startup::StartDiagnosis& diagnosis) {
@@ -257,7 +260,7 @@ Result<Exit> check_hosts(const app::Settings& settings, const StartUp& start,
     if (request.is_json)
       all.push_back(hosts_json(cluster.name, diagnosis));
     else
-      fmt::print("{}", hosts_text(cluster.name, diagnosis, facts.commands.run("check", {})));
+      fmt::print("{}", hosts_text(cluster.name, diagnosis, facts));
   }
   if (request.is_json)
     fmt::print(
