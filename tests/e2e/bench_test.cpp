@@ -329,6 +329,19 @@ TEST(BenchStops, BelowFourFifthsOfTheQuotaWithLargeValues) {
   EXPECT_THAT(cluster.etcdctl({"alarm", "list"}), IsEmpty());
 }
 
+TEST(BenchStops, EarlyIfItCannotReadTheQuota) {
+  EtcdCluster cluster({.members = 1, .quota_bytes = 128U << 20U});
+  const kit::ClosedPort nothing;
+  const auto run = kit::run_command(
+      {kit::monitor_binary(), "bench", "write", "--value-size=100KiB", "--duration=20s", "--force",
+       "--endpoints=" + cluster.endpoint(0), "--metrics-url=http://" + nothing.address()},
+      {}, 60s);
+  EXPECT_EQ(run.status.code, 4) << run.out << run.err;
+  EXPECT_THAT(run.out + run.err, HasSubstr("the quota is unknown: the database uses"));
+  const auto status = json::parse(cluster.etcdctl({"endpoint", "status", "-w=json"}))[0]["Status"];
+  EXPECT_LE(status["dbSize"].get<std::uint64_t>(), 17U << 20U);
+}
+
 TEST(BenchRefuses, AllWrongFlagsAtOnce) {
   const auto refused = kit::run_command({kit::monitor_binary(), "bench", "wirte", "--clinets=4",
                                          "--ops=x", "--preset=xxl", "-w", "xml", "--margin=7"});

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/shell_word.hpp"
 #include "base/units.hpp"
 #include "base/version.hpp"
 #include "bench/cluster/cluster_client.hpp"
@@ -77,7 +78,7 @@ Result<std::vector<std::string>> remove_hanging_endpoints(RunSpec& spec) {
 }
 
 std::string how_to_delete(const std::string& prefix) {
-  return fmt::format("delete them with: etcdctl del --prefix {}", prefix);
+  return fmt::format("delete them with: etcdctl del --prefix {}", shell_word(prefix));
 }
 
 CleanupPace cleanup_pace_of(const RunSpec& spec, const BenchmarkHooks& hooks) {
@@ -173,8 +174,9 @@ Result<report::BenchmarkRecord> run_benchmark(BenchmarkPlan plan, const Benchmar
                                 cleanup_pace_of(plan.spec, hooks));
     if (!claimed) return std::move(claimed).error();
   }
-  plan.spec.abort.db_size =
-      db_size_limit(smallest_quota(*plan.cluster), plan.cluster->metrics.db_size.value_or(0));
+  const auto quota = quota_of(*plan.cluster, safety);
+  plan.spec.abort.db_size = db_size_limit(quota, plan.cluster->metrics.db_size.value_or(0));
+  plan.spec.abort.is_quota_known = quota.has_value();
   auto run_result = run(
       plan.spec,
       {.on_progress = hooks.on_progress, .stop = &hooks.stop, .skip_cleanup = &hooks.skip_cleanup});

@@ -69,11 +69,7 @@ class RunMonitor {
       next_members_check_ = now + kMembersCheckInterval;
       check_members(at);
     }
-    if (load_.budget().is_exhausted()) {
-      reason = fmt::format(
-          "the database is close to its quota: it uses {}, and the next writes could exceed {}",
-          human_bytes(db_size_), human_bytes(spec_.abort.db_size));
-    }
+    if (load_.budget().is_exhausted()) reason = describe_size_limit();
     check_latency(status, reason);
     if (spec_.abort.no_space && load_.no_space())
       set_reason(reason, "the database is full (NOSPACE)");
@@ -87,6 +83,13 @@ class RunMonitor {
   const std::vector<LeaderChange>& leader_changes() const { return leader_changes_; }
 
  private:
+  std::string describe_size_limit() const {
+    const auto sizes = fmt::format("uses {}, and the next writes could exceed {}",
+                                   human_bytes(db_size_), human_bytes(spec_.abort.db_size));
+    if (spec_.abort.is_quota_known) return "the database is close to its quota: it " + sizes;
+    return fmt::format("the quota is unknown: the database {}; {}", sizes, kHowToLiftTheLimit);
+  }
+
   // The cleanup adds a tombstone for each key, for which there must be room too.
   std::uint64_t room_for_cleanup() const {
     constexpr std::uint64_t kTombstoneOverhead = 56;

@@ -90,7 +90,12 @@ struct AbortLimits {
   bool no_space = true;
   /// Bytes, of the largest member. The run does not send a write that could exceed it; 0: no limit.
   std::uint64_t db_size = 0;
+  bool is_quota_known = true;  ///< false: `db_size` is a precaution
 };
+
+/// Ends the messages about that precaution.
+inline constexpr const char* kHowToLiftTheLimit =
+    "for a larger run, set --metrics-url, or --test-cluster if the cluster is not in use";
 
 struct RunSpec {
   std::string workload = "mixed";  ///< a name of workloads()

@@ -17,6 +17,9 @@ constexpr double kMaxQuotaUse = 0.8;
 constexpr double kMaxForcedQuotaUse = 0.95;
 // Of etcd's --quota-backend-bytes.
 constexpr std::uint64_t kDefaultQuota = 2ULL << 30U;
+// An unknown quota may be just above the size. A run with the default options fits into this room.
+constexpr std::uint64_t kLeastRoomWithoutQuota = 16ULL << 20U;
+constexpr std::uint64_t kSizePerRoomWithoutQuota = 20;
 // Bytes for each version of a key besides key and value: its revision and two index entries.
 constexpr double kVersionOverhead = 200;
 // Assumptions about a search for the highest rate, whose steps are not known in advance.
@@ -98,30 +101,54 @@ std::string without_metrics(std::string_view unknown, std::string_view consequen
       unknown, consequence);
 }
 
-std::uint64_t quota_or_default(std::optional<std::uint64_t> quota) {
-  return quota.value_or(0) > 0 ? *quota : kDefaultQuota;
+std::optional<std::uint64_t> reported_quota(const model::ClusterView& view) {
+  auto smallest = view.metrics.db_quota.value_or(0);
+  for (const auto& member : view.members) {
+    const auto quota =
+        static_cast<std::uint64_t>(member.values.get(model::Metric::kDbQuota).value_or(0));
+    if (quota > 0 && (smallest == 0 || quota < smallest)) smallest = quota;
+  }
+  return smallest > 0 ? std::optional(smallest) : std::nullopt;
 }
 
-void check_quota(const model::ClusterView& view, const RunSpec& spec, PreflightResult& result) {
-  // The run itself reads the size before it writes.
-  const std::uint64_t size = view.metrics.db_size.value_or(0);
-  const auto reported = smallest_quota(view);
-  const auto quota = quota_or_default(reported);
-  if (reported != quota)
-    result.unknowns.push_back(
-        without_metrics("the quota", "is taken to be etcd's default of 2 GiB"));
-  const auto used = static_cast<double>(size);
-  const auto limit = static_cast<double>(db_size_limit(quota));
-  const auto growth = expected_growth(spec);
-  if (used > limit) {
+void check_quota(std::uint64_t quota, std::uint64_t size, double growth, PreflightResult& result) {
+  const auto limit = db_size_limit(quota);
+  if (size > limit) {
     result.objections.push_back({fmt::format("the database uses {} of its quota of {}",
                                              human_bytes(size), human_bytes(quota))});
-  } else if (used + growth > limit) {
+  } else if (growth > static_cast<double>(limit - size)) {
     result.objections.push_back({fmt::format(
         "the run would write about {}, and the database already uses {} of its quota of "
         "{}: reduce the number of operations or the value size",
         human_bytes(static_cast<std::uint64_t>(growth)), human_bytes(size), human_bytes(quota))});
   }
+}
+
+void check_without_quota(std::uint64_t size, double growth, PreflightResult& result) {
+  const auto room = db_size_limit(std::nullopt, size) - size;
+  result.unknowns.push_back(
+      without_metrics("the quota", fmt::format("limits the run to {}", human_bytes(room))));
+  // Most clusters have the default, and only a larger database proves another one.
+  if (size > db_size_limit(kDefaultQuota) && size <= kDefaultQuota) {
+    check_quota(kDefaultQuota, size, growth, result);
+  } else if (growth > static_cast<double>(room)) {
+    result.objections.push_back({fmt::format(
+        "the run would write about {}, but may add only {} while the quota is "
+        "unknown: {}",
+        human_bytes(static_cast<std::uint64_t>(growth)), human_bytes(room), kHowToLiftTheLimit)});
+  }
+}
+
+void check_room(const model::ClusterView& view, const SafetyOptions& safety, const RunSpec& spec,
+                PreflightResult& result) {
+  // The run itself reads the size before it writes.
+  const std::uint64_t size = view.metrics.db_size.value_or(0);
+  const auto quota = quota_of(view, safety);
+  if (!quota) return check_without_quota(size, expected_growth(spec), result);
+  if (!reported_quota(view))
+    result.unknowns.push_back(
+        without_metrics("the quota", "is taken to be etcd's default of 2 GiB"));
+  check_quota(*quota, size, expected_growth(spec), result);
 }
 
 void check_traffic(const model::ClusterView& view, const SafetyOptions& safety,
@@ -149,25 +176,21 @@ PreflightResult check_cluster(const model::ClusterView& view, const SafetyOption
   const bool has_no_quorum =
       std::ranges::any_of(result.objections, [](const Objection& o) { return !o.can_be_forced; });
   if (has_no_quorum) return result;
-  check_quota(view, spec, result);
+  check_room(view, safety, spec, result);
   check_traffic(view, safety, result);
   return result;
 }
 
 std::uint64_t db_size_limit(std::optional<std::uint64_t> quota, std::uint64_t size) {
-  const auto bytes = static_cast<double>(quota_or_default(quota));
+  if (!quota) return size + std::max(kLeastRoomWithoutQuota, size / kSizePerRoomWithoutQuota);
+  const auto bytes = static_cast<double>(*quota);
   const bool is_forced = static_cast<double>(size) > kMaxQuotaUse * bytes;
   return static_cast<std::uint64_t>((is_forced ? kMaxForcedQuotaUse : kMaxQuotaUse) * bytes);
 }
 
-std::optional<std::uint64_t> smallest_quota(const model::ClusterView& view) {
-  auto smallest = view.metrics.db_quota;
-  for (const auto& member : view.members) {
-    const auto quota = member.values.get(model::Metric::kDbQuota).value_or(0);
-    if (quota > 0 && (!smallest || quota < static_cast<double>(*smallest)))
-      smallest = static_cast<std::uint64_t>(quota);
-  }
-  return smallest;
+std::optional<std::uint64_t> quota_of(const model::ClusterView& view, const SafetyOptions& safety) {
+  const auto reported = reported_quota(view);
+  return reported || !safety.test_cluster ? reported : kDefaultQuota;
 }
 
 report::Environment environment_of(const model::ClusterView& view) {

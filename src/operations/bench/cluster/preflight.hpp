@@ -27,11 +27,12 @@ struct PreflightResult {
 PreflightResult check_cluster(const model::ClusterView& view, const SafetyOptions& safety,
                               const RunSpec& spec);
 
-/// The size at which a run stops, for AbortLimits::db_size: 80 % of the quota, or of etcd's default
-/// if the quota is unknown. A database whose `size` is beyond that needs --force, and gets 95 %.
+/// The size at which a run stops, for AbortLimits::db_size: 80 % of the quota. A database whose
+/// `size` is beyond that needs --force, and gets 95 %. Without a quota, it may grow only a little.
 std::uint64_t db_size_limit(std::optional<std::uint64_t> quota, std::uint64_t size = 0);
-/// One full member stops all writes. nullopt: no member has reported its quota.
-std::optional<std::uint64_t> smallest_quota(const model::ClusterView& view);
+/// The smallest quota, since one full member stops all writes. If no member has reported one: that
+/// of etcd's defaults for a test cluster, and otherwise nullopt.
+std::optional<std::uint64_t> quota_of(const model::ClusterView& view, const SafetyOptions& safety);
 
 /// The facts about the cluster that reports contain.
 report::Environment environment_of(const model::ClusterView& view);

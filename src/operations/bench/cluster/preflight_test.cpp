@@ -85,6 +85,13 @@ TEST(Preflight, ObjectionsAndWhetherTheyCanBeForced) {
          view.metrics.db_size = 1'900 * kMiB;
        },
        "of its quota of 2.1 GB", true},
+      {"more than a little, without a quota",
+       [](auto& view, auto&, auto& spec) {
+         view.metrics.db_quota.reset();
+         view.metrics.db_size = 1 * kMiB;
+         spec.ops = 200'000;
+       },
+       "may add only 17 MB while the quota is unknown", true},
       {"near the smaller quota of one member",
        [](auto& view, auto&, auto&) {
          view.members.emplace_back().values.set(model::Metric::kDbQuota, 220.0 * kMiB);
@@ -120,7 +127,17 @@ TEST(Preflight, ARunStopsAtFourFifthsOfTheQuota) {
   EXPECT_EQ(db_size_limit(1'000), 800U);
   EXPECT_EQ(db_size_limit(1'000, 800), 800U);
   EXPECT_EQ(db_size_limit(1'000, 801), 950U) << "only --force starts such a run";
-  EXPECT_EQ(db_size_limit(std::nullopt), db_size_limit(2'048 * kMiB));
+}
+
+TEST(Preflight, WithoutAQuotaARunAddsLittle) {
+  EXPECT_EQ(db_size_limit(std::nullopt, 1 * kMiB), 17 * kMiB);
+  EXPECT_EQ(db_size_limit(std::nullopt, 4'000 * kMiB), 4'200 * kMiB);
+  auto view = idle_cluster();
+  view.metrics.db_quota.reset();
+  EXPECT_EQ(quota_of(view, {.force = true}), std::nullopt);
+  EXPECT_EQ(quota_of(view, {.test_cluster = true}), 2'048 * kMiB);
+  view.metrics.db_size = 4'000 * kMiB;
+  EXPECT_THAT(check_cluster(view, {}, small_run()).objections, IsEmpty());
 }
 
 TEST(Preflight, ATestClusterMayBeBusy) {
