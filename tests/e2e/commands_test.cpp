@@ -93,6 +93,33 @@ INSTANTIATE_TEST_SUITE_P(
         Ignored{"SubcommandOfSilence", {"alerts", "silence", "lsit"}, "did you mean \"list\"?"}),
     testing::PrintToStringParamName());
 
+TEST(StateCommand, ReplacesOnlyAFileThatItWasToldTo) {
+  const kit::TempDir dir;
+  const auto run = [&dir](Words words, const char* storage = "own") {
+    words.insert(words.begin(), kit::monitor_binary());
+    words.push_back("--storage-directory=" + dir.file(storage));
+    return kit::run_command(std::move(words));
+  };
+  for (const auto* storage : {"own", "other"})
+    ASSERT_EQ(run({"token", "create", storage, "--role=viewer"}, storage).status.code, 0);
+  dir.write("other/state.db.lock", "");
+  std::filesystem::create_symlink(dir.file("own/state.db"), dir.file("link.db"));
+  for (const auto* name :
+       {"own/state.db", "own/state.db-wal", "own/history.db", "link.db", "other/state.db"}) {
+    const auto refused = run({"state", "backup", dir.file(name), "--force"});
+    EXPECT_EQ(refused.status.code, 1) << name;
+    EXPECT_THAT(refused.err, HasSubstr("is a working file of a monitor")) << name;
+  }
+  EXPECT_THAT(run({"token", "list"}, "other").out, HasSubstr("other"));
+
+  const auto notes = dir.write("notes", "keep");
+  EXPECT_THAT(run({"state", "backup", notes}).err, HasSubstr("replace it with --force"));
+  EXPECT_EQ(std::filesystem::file_size(notes), 4U);
+  EXPECT_EQ(run({"state", "backup", notes, "--force"}).status.code, 0);
+  EXPECT_GT(std::filesystem::file_size(notes), 4U);
+  EXPECT_EQ(run({"state", "backup", dir.file("state.db")}).status.code, 0);
+}
+
 TEST(StateCommand, RestoresACopy) {
   const kit::TempDir dir;
   const auto run = [&dir](Words words) {

@@ -1,6 +1,7 @@
 #include "store/state_file.hpp"
 
 #include <algorithm>
+#include <array>
 #include <deque>
 #include <filesystem>
 #include <system_error>
@@ -129,6 +130,22 @@ void remove_with_logs(const std::string& path) {
     std::filesystem::remove(path + suffix, failure);
 }
 
+// Also if it does not exist now: SQLite would take a new state.db-wal for its log.
+bool is_working_file(const std::string& file, const std::string& state) {
+  std::error_code unknown;
+  const auto real = [&unknown](const std::string& path) {
+    return std::filesystem::weakly_canonical(std::filesystem::absolute(path, unknown), unknown);
+  };
+  const auto target = real(file);
+  const auto folder = target.parent_path();
+  const bool is_storage = folder == real(state).parent_path() ||
+                          std::filesystem::exists(folder / "state.db.lock", unknown);
+  const auto name = target.filename().string();
+  return is_storage && !name.starts_with("state.db.backup") &&
+         std::ranges::any_of(std::array{"state.db", "history.db", "history-spool.db"},
+                             [&name](const char* own) { return name.starts_with(own); });
+}
+
 Result<detail::FileLock> lock_state(const std::string& path) {
   detail::FileLock lock;
   ETCDMON_TRY(const bool locked, lock.take(path + ".lock"));
@@ -235,7 +252,19 @@ Result<std::vector<StateTable>> check_state(const std::string& path) {
   return check_tables(state);
 }
 
-Result<void> copy_state(const std::string& path, const std::string& to) {
+Result<void> copy_state(const std::string& path, const std::string& to, IfExists if_exists) {
+  if (is_working_file(to, path)) {
+    return Error{ErrorCode::kFailedPrecondition,
+                 fmt::format("{} is a working file of a monitor, and was not changed: name the "
+                             "file that the copy is to be written to",
+                             to)};
+  }
+  // copy_to() writes the second one first.
+  for (const auto& file : {to, to + ".new"}) {
+    std::error_code unknown;
+    if (if_exists == IfExists::kRefuse && exists(std::filesystem::symlink_status(file, unknown)))
+      return Error{ErrorCode::kAlreadyExists, fmt::format("{} exists, and was not changed", file)};
+  }
   ETCDMON_TRY(auto state, open_state(path));
   if (auto checked = check_tables(state); !checked) return std::move(checked).error();
   return detail::copy_to(state.database, to);

@@ -22,9 +22,11 @@ struct StateTable {
 /// Errors: kNotFound; kDataLoss: the file is damaged.
 Result<std::vector<StateTable>> check_state(const std::string& path);
 
-/// Copies the file. A monitor may use it at the same time. Errors: those of check_state(), and
-/// those of writing to `to`.
-Result<void> copy_state(const std::string& path, const std::string& to);
+enum class IfExists : std::uint8_t { kRefuse, kReplace };
+/// Copies the file. A monitor may use it at the same time.
+/// Errors: those of check_state(), and those of writing to `to`; kAlreadyExists;
+/// kFailedPrecondition: `to` is a working file of this monitor or of another one.
+Result<void> copy_state(const std::string& path, const std::string& to, IfExists if_exists);
 
 struct RepairResult {
   std::string aside;  ///< new name of the damaged file; empty: it was not damaged

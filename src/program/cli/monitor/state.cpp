@@ -23,6 +23,10 @@ struct StateOptions : PrintOptions {
   SettingsFlags storage{*this, {"storage-directory"}};
 };
 
+struct StateCopyOptions : StateOptions {
+  Switch force{*this, "force", "Replace FILE if it exists."};
+};
+
 // What a subcommand has done.
 struct StateOutcome {
   std::string text;
@@ -54,10 +58,14 @@ Result<StateOutcome> check_state_file(const std::string& path, const StateOption
   return StateOutcome{fmt::format("{} is valid", path), std::move(tables)};
 }
 
-Result<StateOutcome> copy_state_file(const std::string& path, const StateOptions& options) {
+Result<StateOutcome> copy_state_file(const std::string& path, const StateCopyOptions& options) {
   const auto& to = options.arguments[0];
-  if (const auto copied = store::copy_state(path, to); !copied) return copied.error();
-  return StateOutcome{fmt::format("{} was copied to {}", path, to)};
+  const auto copied = store::copy_state(
+      path, to, options.force ? store::IfExists::kReplace : store::IfExists::kRefuse);
+  if (copied) return StateOutcome{fmt::format("{} was copied to {}", path, to)};
+  if (copied.error().code != ErrorCode::kAlreadyExists) return copied.error();
+  return command_error("{}; choose another name, or replace it with --force",
+                       copied.error().message);
 }
 
 Result<StateOutcome> repair_state_file(const std::string& path, const StateOptions&) {
@@ -152,8 +160,8 @@ Result<StateOutcome> restore_state_file(const std::string& path, const StateOpti
                       describe_restore(restored, path, options)};
 }
 
-template <auto Work>
-Result<Exit> on_state_file(const StateOptions& options) {
+template <auto Work, class Own = StateOptions>
+Result<Exit> on_state_file(const Own& options) {
   const auto path = state_path(options.settings());
   if (!path) return as_failure(path.error());
   if (*path == ":memory:")
@@ -181,7 +189,8 @@ Command state_command() {
           "--storage-directory=/var/lib/etcd-monitor\n",
       .subcommands = {
           {"check", "", "read all of state.db and count its rows", on_state_file<check_state_file>},
-          {"backup", "FILE", "write a complete copy", on_state_file<copy_state_file>},
+          {"backup", "FILE", "write a complete copy",
+           on_state_file<copy_state_file, StateCopyOptions>},
           {"repair", "", "copy every readable row into a new state.db, and keep the damaged one",
            on_state_file<repair_state_file>},
           {"restore", "[FILE]",
