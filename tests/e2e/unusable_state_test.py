@@ -28,6 +28,10 @@ def overwrite(file):
     file.write_bytes(b"not a database" * 1000)
 
 
+def truncate(file):
+    file.write_bytes(b"")
+
+
 def damage_silence(file):
     execute(file, "UPDATE record SET body = '{' WHERE kind = 'silence'")
 
@@ -39,11 +43,15 @@ def make_newer(file):
 # The file, what happens to it, and what the channel is told.
 CASES = {
     "damaged": ("state.db", overwrite, f"{LOST}.*state.db is damaged"),
+    "empty": ("state.db", truncate, f"{LOST}.*state.db is empty"),
+    "missing": ("state.db", Path.unlink, f"{LOST}.*state.db is missing"),
     "record": ("state.db", damage_silence, f"{LOST}.*has a damaged record"),
     "newer": ("state.db", make_newer, f"{LOST}.*newer etcd-monitor"),
     "logins": ("state.db", overwrite, LOST),
     "read-only": ("state.db", lambda _: None, "StateNotSaved warning: .*Read-only"),
     "damaged-history": ("history.db", overwrite, "HistoryDropped warning: Earlier metrics and events are lost"),
+    "empty-history": ("history.db", truncate, "HistoryDropped warning: Earlier metrics and events are lost.*it is empty"),
+    "missing-history": ("history.db", Path.unlink, "HistoryDropped warning: Earlier metrics and events are lost.*was missing"),
     "newer-history": ("history.db", make_newer, "HistoryDropped warning: .*only in memory.*newer etcd-monitor"),
 }
 
@@ -56,15 +64,16 @@ class UnusableState(MonitorCase):
         self.start_monitor()
         self.wait("a healthy cluster", lambda: self.api("cluster/status")["healthy"])
         subprocess.run([self.program, "silence", "add", "rule=FdHigh", "--for=2h", "--comment=kept", f"--server={self.monitor.url}"], check=True)
+        self.wait("the daily copy", (self.folder / "state/state.db.backup").exists)
         self.monitor.stop()
 
     def start(self, name):
-        """Returns its API port, its channel, and the content of the file."""
+        """Returns its API port, its channel, and the content of the file, if there is one."""
         file, spoil, _ = CASES[name]
         folder, port, webhook = self.folder / name, free_port(), self.enterContext(Receiver())
         shutil.copytree(self.folder / "state", folder / "state")
         spoil(folder / "state" / file)
-        content = (folder / "state" / file).read_bytes()
+        content = (folder / "state" / file).read_bytes() if (folder / "state" / file).exists() else None
         config = monitor_config(self.cluster.urls, folder, port, alerts={"webhook": {"enabled": True, "url": webhook.url}},
                                 api={"auth": {"enabled": name == "logins"}})
         (folder / "config.yaml").write_text(json.dumps(config))
@@ -94,7 +103,7 @@ class UnusableState(MonitorCase):
                 alerts = [alert for request in webhook.requests for alert in request.body["alerts"]]
                 self.assertRegex("\n".join(f"{alert['rule']} {alert['severity']}: {alert['summary']}" for alert in alerts), CASES[name][2])
                 kept = [file.read_bytes() for file in (self.folder / name / "state").glob(f"{CASES[name][0]}*")]
-                self.assertTrue(content in kept, "the file was changed")
+                self.assertTrue(content is None or content in kept, "the file was changed")
 
 
 if __name__ == "__main__":

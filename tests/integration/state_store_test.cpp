@@ -320,8 +320,8 @@ Task<bool> wait_for_copy(store::StateWriter& writer, std::string path) {
 
 TEST_F(StateStoreTest, ANewFileDoesNotReplaceTheCopyOfALostOne) {
   const std::string lost = "the copy of a lost file";
-  dir_.write("state.db.backup", lost);
   auto store = open();
+  dir_.write("state.db.backup", lost);
   {
     store::StateWriter writer(executor(), *store, {.backup_path = path() + ".backup"}, Logger{});
     writer.start([] {});

@@ -50,6 +50,11 @@ Result<Change> read_current_state(const std::string& path) {
 UnusableState load_what_is_safe(const std::string& path, const Error& error, StateStore& memory) {
   using enum UnusableState::Fault;
   UnusableState damaged{.fault = kDamaged, .why = path + " is damaged", .is_lost = true};
+  if (detail::is_state_lost(path)) {
+    return {.fault = is_known_to_be_missing(path + ".backup") ? kDamaged : kGone,
+            .why = path + (detail::is_empty_file(path) ? " is empty" : " is missing"),
+            .is_lost = true};
+  }
   if (error.code == ErrorCode::kDataLoss) return damaged;
   if (is_known_to_be_missing(path)) return {.why = error.message};
   const auto state = read_current_state(path);
@@ -84,6 +89,10 @@ Result<OpenedState> open_state_or_memory(const std::string& path,
 }
 
 Result<std::string> set_aside_damaged_state(const std::string& path, WallTime now) {
+  if (detail::is_state_lost(path)) {
+    if (auto copy = detail::set_aside_copy(path + ".backup", now); !copy) return copy;
+    return detail::is_empty_file(path) ? detail::set_aside(path, now) : std::string();
+  }
   detail::set_aside_foreign_log(path, now);
   {
     // In its own block, so that the file is closed before it is renamed.

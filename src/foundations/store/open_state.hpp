@@ -22,6 +22,7 @@ struct UnusableState {
     kUnwritable,     ///< the file or its directory is read-only, full or out of reach
     kDamaged,        ///< SQLite rejects the file
     kDamagedRecord,  ///< SQLite accepts the file, but the monitor cannot parse one of its records
+    kGone,           ///< the file is empty or missing, and there is a daily copy
     kNewer,          ///< a later release has written it
   };
 
@@ -47,7 +48,8 @@ Result<OpenedState> open_state_or_memory(const std::string& path,
                                          const std::optional<Error>& known = {});
 
 /// For a monitor that can get its state elsewhere, and has locked the file. Returns the new name;
-/// empty: the file is missing, or not damaged. Errors: kPermissionDenied.
+/// empty: the file is missing, or not damaged. The daily copy of an empty or missing file is
+/// renamed too, so that a new file can be created. Errors: kPermissionDenied.
 Result<std::string> set_aside_damaged_state(const std::string& path, WallTime now);
 
 }  // namespace etcdmon::store

@@ -75,6 +75,28 @@ TEST_F(StateOrMemory, TakesNothingFromADamagedFile) {
   EXPECT_FALSE(std::filesystem::exists(path_));
 }
 
+TEST_F(StateOrMemory, DoesNotTakeAnEmptyOrMissingFileForAFirstStart) {
+  std::filesystem::copy_file(path_, path_ + ".backup");
+  std::filesystem::resize_file(path_, 0);
+  expect_memory({}, Fault::kGone, true);
+  EXPECT_FALSE(StateStore::open({.path = path_, .monitor_may_run = true})) << "`token list`";
+  std::filesystem::remove(path_);
+  expect_memory({}, Fault::kGone, true);
+  EXPECT_FALSE(std::filesystem::exists(path_));
+  // A fleet has the state in PostgreSQL.
+  EXPECT_EQ(set_aside_damaged_state(path_, {}).value(), "");
+  EXPECT_FALSE(open_state_or_memory(path_).value().unusable);
+}
+
+TEST_F(StateOrMemory, AnEmptyFileWithoutACopyIsLostIfThereIsAHistory) {
+  const auto history = folder_ / "history.db";
+  std::filesystem::copy_file(path_, history);
+  std::filesystem::resize_file(path_, 0);
+  expect_memory({}, Fault::kDamaged, true);
+  std::filesystem::resize_file(history, 0);
+  EXPECT_FALSE(open_state_or_memory(path_).value().unusable) << "the first start had no space";
+}
+
 TEST_F(StateOrMemory, DoesNotWaitForTheStoreInWhichARecordWasDamaged) {
   const auto still_open = open_state_or_memory(path_).value();
   const auto opened = open_state_or_memory(path_, Error{ErrorCode::kDataLoss, "a stored alert"});

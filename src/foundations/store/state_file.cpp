@@ -36,6 +36,8 @@ Result<OpenState> open_state(const std::string& path) {
   std::error_code failure;
   if (!std::filesystem::exists(path, failure))
     return Error{ErrorCode::kNotFound, fmt::format("there is no {}", path), Cause::kLocal};
+  if (detail::is_empty_file(path))
+    return Error{ErrorCode::kDataLoss, fmt::format("{} is empty", path), Cause::kLocal};
   if (std::filesystem::exists(path + "-wal", failure)) {
     detail::FileLock lock;
     const auto unused = lock.take(path + ".lock");

@@ -98,6 +98,15 @@ Error open_error(Error error, const std::string& path) {
   return with_context(std::move(error), fmt::format("opening {}", path));
 }
 
+Error lost_state_error(const std::string& path) {
+  if (detail::is_empty_file(path)) return open_error({ErrorCode::kDataLoss, "it is empty"}, path);
+  return {ErrorCode::kDataLoss,
+          fmt::format("{0} is missing. Go back to the last daily copy, {0}.backup, with "
+                      "`etcd-monitor state restore --storage-directory={1}`, or move that copy "
+                      "away to start with a new state",
+                      path, std::filesystem::path(path).parent_path().string())};
+}
+
 }  // namespace
 
 std::string_view name_of(Kind kind) {
@@ -404,9 +413,12 @@ Result<std::unique_ptr<StateStore>> StateStore::open(const Options& options) {
   if (!exclusive) {
     ETCDMON_TRY(const auto origin, read_origin(options.path));
     if (!origin.copied_from.empty()) return is_standby(options.path, origin.copied_from);
-    std::error_code unknown;
-    if (!std::filesystem::exists(options.path, unknown) && !unknown) return monitor_is_starting();
   }
+  if (options.path != kMemory && detail::is_state_lost(options.path))
+    return lost_state_error(options.path);
+  if (std::error_code unknown;
+      !exclusive && !std::filesystem::exists(options.path, unknown) && !unknown)
+    return monitor_is_starting();
   if (exclusive && options.path != kMemory)
     detail::set_aside_foreign_log(options.path, tables->clock->now().wall);
   auto database = Database::open(options.path, Sharing::kShared);

@@ -31,6 +31,7 @@ model::Advice step_for_unusable(store::UnusableState::Fault fault, const std::st
       return replace_with("repair",
                           "Stop the monitor, recover the readable rows, and start it again.");
     case kDamagedRecord:
+    case kGone:
       return replace_with("restore",
                           "Stop the monitor, return to the daily copy, and start it again.");
     case kNewer:

@@ -39,6 +39,20 @@ void move_logs(const std::string& path, const std::string& aside) {
 
 }  // namespace
 
+bool is_empty_file(const std::string& path) {
+  std::error_code unknown;
+  return std::filesystem::file_size(path, unknown) == 0;
+}
+
+bool is_state_lost(const std::string& path) {
+  std::error_code unknown;
+  const bool has_copy = std::filesystem::exists(path + ".backup", unknown);
+  if (!is_empty_file(path)) return has_copy && !std::filesystem::exists(path, unknown) && !unknown;
+  // A first start on a full disk also leaves an empty file, but no history.
+  const auto history = std::filesystem::path(path).replace_filename("history.db").string();
+  return has_copy || (std::filesystem::exists(history, unknown) && !is_empty_file(history));
+}
+
 Result<std::string> set_aside(const std::string& path, WallTime now) {
   auto aside = aside_name(path, "damaged", now);
   std::error_code failure;

@@ -9,6 +9,13 @@
 
 namespace etcdmon::store::detail {
 
+/// SQLite would take such a file for a new database, and delete its log.
+bool is_empty_file(const std::string& path);
+
+/// Whether state.db is empty or missing, although the files beside it show that a monitor has used
+/// it. Without the daily copy, a missing file is a first start.
+bool is_state_lost(const std::string& path);
+
 /// Renames an SQLite file and its logs to "PATH.damaged-DATE", and returns that name.
 /// Errors: kPermissionDenied.
 Result<std::string> set_aside(const std::string& path, WallTime now);

@@ -46,6 +46,7 @@ struct OpenedBackend {
   std::shared_ptr<HistoryBackend> backend{};  ///< null: no metrics are kept
   bool is_in_memory = false;
   std::optional<HistoryRecorder::Loss> loss{};
+  HistoryRecorder::File file{};
 };
 
 Result<OpenedBackend> open_backend(const StorageSettings& settings, const std::string& directory,
@@ -62,6 +63,8 @@ Result<OpenedBackend> open_backend(const StorageSettings& settings, const std::s
   const auto& postgres = settings.postgres;
   const bool uses_postgres = settings.type == StorageType::kPostgres;
   const auto now = SystemClock{}.now().wall;
+  std::error_code unknown;
+  const bool is_new = !std::filesystem::exists(path("history.db"), unknown);
   std::string damage;
   auto file = uses_postgres
                   ? open_history(postgres_options(postgres),
@@ -71,6 +74,7 @@ Result<OpenedBackend> open_backend(const StorageSettings& settings, const std::s
   if (!damage.empty()) logger.error(damage);
   if (file) {
     OpenedBackend opened{.backend = *std::move(file)};
+    if (!uses_postgres) opened.file = {.path = path("history.db"), .is_new = is_new};
     if (!damage.empty()) opened.loss = Loss{.what = Loss::What::kOldRows, .why = damage};
     return opened;
   }
@@ -94,7 +98,23 @@ Result<std::unique_ptr<HistoryRecorder>> HistoryRecorder::open(
                                                     metrics_interval, executor, logger);
   recorder->is_persistent_ = recorder->keeps_metrics_ && !opened.is_in_memory;
   recorder->loss_at_start_ = std::move(opened.loss);
+  recorder->file_ = std::move(opened.file);
   return recorder;
+}
+
+Result<void> HistoryRecorder::compare_with_last_run(StateStore& state,
+                                                    const EventJournal::Save& save) {
+  const Record mark{Kind::kMonitor, "has_history_file", "true"};
+  ETCDMON_TRY(const auto records, state.load(mark.kind));
+  const bool had_file = std::ranges::count(records, mark.key, &Record::key) > 0;
+  if (had_file && file_.is_new) {
+    auto why = file_.path + " was missing, and a new history was started";
+    logger_.error(why);
+    loss_at_start_ = Loss{.what = Loss::What::kOldRows, .why = std::move(why)};
+  }
+  if (had_file && file_.path.empty()) save({.remove = {{mark.kind, mark.key}}});
+  if (!had_file && !file_.path.empty()) save({.put = {mark}});
+  return {};
 }
 
 HistoryRecorder::HistoryRecorder(std::shared_ptr<HistoryBackend> backend,
@@ -120,11 +140,8 @@ void HistoryRecorder::start(metrics::Registry& registry) {
                  "History rows spooled to disk until their database is available.", {},
                  [this] { return static_cast<double>(log_.status().spooled); });
   registry.gauge("etcdmon_history_failing",
-                 "1 while history cannot be written or its database is unavailable.", {}, [this] {
-                   const bool fails = log_.health().failing_since ||
-                                      log_.status().unavailable_since || lacks_file();
-                   return fails ? 1.0 : 0.0;
-                 });
+                 "1 while history cannot be written or its database is unavailable.", {},
+                 [this] { return is_delayed() || lacks_file() ? 1.0 : 0.0; });
   scope_.spawn("history", log_.run());
   scope_.spawn("losses of history", watch_losses());
 }
@@ -156,8 +173,7 @@ Task<> HistoryRecorder::watch_losses() {
       last = now;
       reported = std::exchange(unreported, std::nullopt);
       if (on_loss_) on_loss_(*reported);
-    } else if (reported && now - last >= kLossEndsAfter && !lacks_file() &&
-               !log_.health().failing_since && !log_.status().unavailable_since) {
+    } else if (reported && now - last >= kLossEndsAfter && !lacks_file() && !is_delayed()) {
       logger_.info("history is no longer being dropped");
       if (on_loss_) on_loss_({.over = true});
       reported.reset();

@@ -36,6 +36,12 @@ class HistoryRecorder {
                                                        std::chrono::milliseconds metrics_interval,
                                                        Executor executor, const Logger& logger);
 
+  /// The history.db that a run uses.
+  struct File {
+    std::string path{};  ///< empty: none
+    bool is_new = false;
+  };
+
   /// Without a backend, only the last events are kept.
   HistoryRecorder(std::shared_ptr<HistoryBackend> backend, const HistoryStore::Options& options,
                   std::chrono::milliseconds metrics_interval, Executor executor,
@@ -69,9 +75,15 @@ class HistoryRecorder {
   /// Called when a loss starts and when it is over. To be set before start().
   void on_loss(std::function<void(const Loss&)> callback) { on_loss_ = std::move(callback); }
 
+  /// Reports the loss of a history.db that the last run had and that this start had to create, and
+  /// notes in state.db whether this run has one. Before start(). Blocks. Errors: those of load().
+  Result<void> compare_with_last_run(StateStore& state, const EventJournal::Save& save);
+
   HistoryStore& log() { return log_; }
   /// Why the database cannot be written; empty: no error is known.
   std::string failure() const;
+  /// Rows are waiting because they cannot be written.
+  bool is_delayed() const { return log_.health().failing_since || log_.status().unavailable_since; }
   /// False: only events are kept.
   bool keeps_metrics() const { return keeps_metrics_; }
   /// The history outlives the process, so it may have values of earlier runs.
@@ -90,6 +102,7 @@ class HistoryRecorder {
   std::chrono::milliseconds metrics_interval_;
   bool keeps_metrics_;
   bool is_persistent_ = false;
+  File file_;
   HistoryStore log_;
   std::optional<EventJournal> journal_;
   Logger logger_;

@@ -91,7 +91,7 @@ class SelfRepairingHistory final : public HistoryBackend {
 template <class Open>
 Result<std::shared_ptr<HistoryBackend>> open_or_replace(const std::string& path, WallTime now,
                                                         std::string& warning, const Open& open) {
-  auto history = open();
+  auto history = detail::is_empty_file(path) ? Error{ErrorCode::kDataLoss, "it is empty"} : open();
   if (!history && history.error().code == ErrorCode::kDataLoss) {
     ETCDMON_TRY(const auto aside, detail::set_aside(path, now));
     warning = damage_text(path, history.error(), aside);

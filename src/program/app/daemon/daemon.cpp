@@ -161,6 +161,8 @@ Result<void> Daemon::start_history() {
   });
   history_->log().extend_retention([this] { return state_->writer().retention_lag(); });
   auto save = [this](store::Change change) { state_->writer().add(std::move(change)); };
+  if (auto compared = history_->compare_with_last_run(state_->store(), save); !compared)
+    return compared;
   if (auto kept = history_->keep_events(state_->store(), std::move(save)); !kept) return kept;
   history_->start(registry_);
   lifecycle_.started("history", stop_of(*history_, milliseconds(700)));
