@@ -182,7 +182,14 @@ TEST_F(AlertStories, AReloadChangesChannelsAndRoutes) {
   monitor.program().signal(SIGHUP);
   ASSERT_TRUE(monitor.program().await_text("4h -> 1h", 5s)) << monitor.with_output("not reloaded");
   kit::run_checked({kit::monitor_binary(), "alerts", "ack", id, "--server=" + monitor.url()});
-  EXPECT_TRUE(received("/moved")) << monitor.with_output("the acknowledgement was not sent");
+  // The end of the refused reload goes there too.
+  const auto is_acknowledged = [&] {
+    return std::ranges::any_of(receiver_.requests("/moved"), [](const auto& request) {
+      return request.body.find("Acknowledged") != std::string::npos;
+    });
+  };
+  EXPECT_TRUE(kit::eventually(is_acknowledged, 10s))
+      << monitor.with_output("the acknowledgement was not sent");
 }
 
 // A rate is unknown until two pages were read.

@@ -126,6 +126,16 @@ test("Settings hides the arguments of a program, and follows a reload", async ()
   await page.context().close();
 });
 
+test("Settings shows a refused reload until one succeeds", async () => {
+  const { page } = await logIn("ben", "/ui/settings");
+  const refusal = page.getByRole("link", { name: /refused a reload.*logging\.level/ });
+  reloadWith({ logging: { level: "loud" } });
+  await refusal.waitFor();
+  reloadWith({ logging: { level: "warn" } });
+  await refusal.waitFor({ state: "detached" });
+  await page.context().close();
+});
+
 test("Events stays live after Show more", async () => {
   const { page } = await logIn("ben", "/ui/settings");
   await addSilences(page, 100);

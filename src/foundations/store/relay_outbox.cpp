@@ -33,6 +33,7 @@ void RelayOutbox::set_unavailable(const Error& error) {
   const auto now = clock_.now().steady;
   next_retry_ = now + options_.retry_every;
   if (!unavailable_since_) unavailable_since_ = now;
+  failure_ = error.message;
   if (!reasons_.add(error.message)) return;
   logger_.warn(
       "the shared queue is unavailable: notifications wait in state.db, and are sent from there "
@@ -42,6 +43,7 @@ void RelayOutbox::set_unavailable(const Error& error) {
 
 void RelayOutbox::set_available() {
   if (!std::exchange(unavailable_since_, std::nullopt)) return;
+  failure_.clear();
   reasons_.clear();
   logger_.info("the shared queue is available again");
   if (options_.on_available) options_.on_available();

@@ -39,6 +39,8 @@ class RelayOutbox final : public CombinedOutbox {
   Task<Result<void>> settle(std::string lease_id, Settlement settlement) override;
 
   bool is_shared_unavailable() const { return unavailable_since_.has_value(); }
+  /// The last error of the shared queue; empty: it is available.
+  const std::string& shared_failure() const { return failure_; }
 
  private:
   Task<Result<ClaimResult>> claim_from_spool(std::string channel, std::size_t limit,
@@ -51,6 +53,7 @@ class RelayOutbox final : public CombinedOutbox {
   Options options_;
   Logger logger_;
   std::optional<SteadyTime> unavailable_since_;
+  std::string failure_;
   detail::OutageReasons reasons_;
   SteadyTime next_retry_{};  ///< while the shared queue is unavailable
 };

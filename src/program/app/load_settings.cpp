@@ -19,6 +19,7 @@
 #include "app/settings_check.hpp"
 #include "base/digest.hpp"
 #include "base/service_copy.hpp"
+#include "base/split.hpp"
 #include "config/loader.hpp"
 #include "config/yaml.hpp"
 #include "distribution/local_member.hpp"
@@ -129,6 +130,14 @@ ConfigFile config_file(const Loaded& loaded, const config::Environment& environm
   return {std::string(kDefaultConfigFile), {}};
 }
 
+// `{}` is not empty: a full disk or a failed template does not leave that.
+bool is_empty_document(std::string_view text) {
+  const auto has_braces = [](std::string_view line) { return line.find('{') < line.find('#'); };
+  if (std::ranges::any_of(split_at(text, "\n"), has_braces)) return false;
+  const auto root = config::parse_yaml(text);
+  return root && root->kind == config::Node::Kind::kMap && root->children.empty();
+}
+
 void apply_file(const LoadRequest& request, Loaded& loaded, config::Loader& loader) {
   const auto [path, asked_by] = config_file(loaded, request.environment);
   const auto text = request.read_file(path);
@@ -136,6 +145,7 @@ void apply_file(const LoadRequest& request, Loaded& loaded, config::Loader& load
     loader.apply_yaml(*text, path);
     loaded.files.push_back(path);
     loaded.config_file = path;
+    loaded.is_file_empty = path != "/dev/null" && is_empty_document(*text);
     return;
   }
   if (asked_by.empty() && text.error().code == ErrorCode::kNotFound) return;
@@ -163,13 +173,13 @@ void read_rule_files(const LoadRequest& request, Loaded& loaded) {
   for (std::size_t i = 0; i < alerts.rule_files.size(); ++i) {
     const auto names = files_named(alerts.rule_files[i]);
     if (names.empty())
-      loaded.warnings.push_back(fmt::format("alerts.rule_files[{}]: no readable file matches {}", i,
-                                            alerts.rule_files[i]));
+      loaded.missing_rules.push_back(fmt::format(
+          "alerts.rule_files[{}]: no readable file matches {}", i, alerts.rule_files[i]));
     for (const auto& name : names) {
       const auto text = request.read_file(name);
       // The service may be restarting unattended, and the other rules must keep working.
       if (!text && was_missing_at_start(name)) {
-        loaded.warnings.push_back(fmt::format(
+        loaded.missing_rules.push_back(fmt::format(
             "alerts.rule_files[{}]: {} was deleted, so its rules are not evaluated", i, name));
         continue;
       }
@@ -179,6 +189,9 @@ void read_rule_files(const LoadRequest& request, Loaded& loaded) {
         continue;
       }
       loaded.files.push_back(name);
+      // A file with comments may have been emptied on purpose.
+      if (text->find_first_not_of(" \t\r\n") == std::string::npos)
+        loaded.missing_rules.push_back(fmt::format("alerts.rule_files[{}]: {} is empty", i, name));
       auto file = alert::parse_rule_file(*text, name);
       for (auto& issue : file.issues) loaded.issues.push_back(std::move(issue));
       for (auto& rule : file.rules) alerts.file_rules.push_back(std::move(rule));
@@ -311,6 +324,7 @@ Loaded load_from(const LoadRequest& request) {
         "not have: replace it with a public key from `age-keygen`");
   }
   read_rule_files(request, loaded);
+  append(loaded.warnings, loaded.missing_rules);
   append(loaded.warnings, unmet_conditions(loaded.settings));
   return loaded;
 }

@@ -42,9 +42,11 @@ struct Loaded {
   std::vector<std::string> warnings;  ///< logged at start
   std::vector<std::string>
       files;  ///< configuration and secret files; a change of one needs a reload
-  bool has_default_endpoint = false;  ///< no flag, variable or file names a cluster
-  std::string config_file;            ///< as it was named; empty: none was read
-  std::vector<ConfigDigest> digests;  ///< of `files`, as they were read
+  bool has_default_endpoint = false;         ///< no flag, variable or file names a cluster
+  std::string config_file;                   ///< as it was named; empty: none was read
+  bool is_file_empty = false;                ///< `config_file` has at most comments
+  std::vector<std::string> missing_rules{};  ///< the warnings about empty and missing rule files
+  std::vector<ConfigDigest> digests;         ///< of `files`, as they were read
 };
 
 /// Pure except for `read_file`. A reload repeats the request and compares the settings with

@@ -23,6 +23,7 @@ using namespace std::chrono_literals;
 // After this long without saving, the heartbeat reports failure: a restart would lose alerts.
 constexpr std::chrono::seconds kMaxWithoutSaving{60};
 constexpr std::chrono::seconds kCheckChannelsEvery{5};
+constexpr std::chrono::minutes kLongestNoticeBackoff{10};
 
 notify::DeliveryOptions delivery_options(const AlertSettings& alerts) {
   return {.channels = static_cast<const notify::ChannelList&>(alerts),
@@ -144,6 +145,9 @@ Result<void> Notifications::start() {
   }
   if (const auto& queue = shared_queue_) {
     queue->add_to(parts_.registry);
+    poll(alert::kRedisUnavailable, [this] {
+      return findings_about("queue", "The monitor cannot use Redis", shared_queue_->failure());
+    });
     auto open = [this] { return notifier_.router().open_incidents(clock_.now().wall); };
     scope_.spawn("open incidents", queue->report_open_incidents(std::move(open)));
     scope_.spawn("acknowledgements", queue->share_acknowledgements(notifier_));
@@ -155,6 +159,7 @@ Task<> Notifications::check_channels() {
   while (true) {
     co_await async::sleep_until_tick(kCheckChannelsEvery);
     monitor_alerts_.set_channels(delivery_.health());
+    for (const auto& [rule, find] : polled_) monitor_alerts_.set_findings(rule, find());
   }
 }
 
@@ -202,6 +207,25 @@ Task<> Notifications::reload(AlertSettings alerts) {
   if (auto routing = alerts_.routes()) notifier_.reload(*std::move(routing));
   if (!channels_changed) co_return;
   co_await delivery_.reload(delivery_options(alerts_));
+}
+
+void Notifications::send_once(std::vector<CoverageNotice> notices) {
+  for (auto& notice : notices)
+    scope_.spawn("notice of lost coverage", deliver_notice(std::move(notice)));
+}
+
+// Not through the outbox: after the reload, the channel may no longer exist.
+Task<> Notifications::deliver_notice(CoverageNotice notice) {
+  for (std::chrono::seconds wait = 2s;; wait *= 2) {
+    const auto outcome = co_await send_notice(notice, parts_.outbound);
+    if (outcome.delivered()) co_return;
+    if (outcome.kind == notify::Outcome::Kind::kRejected || wait > kLongestNoticeBackoff) {
+      parts_.logger.error("a channel was not told that it no longer receives some alerts",
+                          {{"channel", notice.message.channel}, {"why", outcome.why}});
+      co_return;
+    }
+    co_await async::sleep_for(wait);
+  }
 }
 
 void Notifications::start_heartbeat(std::function<std::vector<notify::ClusterStatus>()> clusters) {

@@ -10,6 +10,7 @@
 
 #include "api/alerts/alerting.hpp"
 #include "api/alerts/dead_letters.hpp"
+#include "app/lost_coverage.hpp"
 #include "app/settings.hpp"
 #include "app/state_database.hpp"
 #include "interfaces/alert_service.hpp"
@@ -56,6 +57,11 @@ class Notifications final : public interfaces::AlertService, public api::DeadLet
   /// Errors: kFailedPrecondition: these settings need a restart.
   Result<void> check_reload(const AlertSettings& alerts);
   Task<> reload(AlertSettings alerts);
+  /// Sends them in the background, with retries.
+  void send_once(std::vector<CoverageNotice> notices);
+  using Find = std::function<std::vector<alert::Finding>()>;
+  /// Calls `find` every few seconds for the findings of a rule about the monitor.
+  void poll(std::string_view rule, Find find) { polled_.emplace(rule, std::move(find)); }
   /// If it is enabled. After start().
   void start_heartbeat(std::function<std::vector<notify::ClusterStatus>()> clusters);
 
@@ -98,6 +104,7 @@ class Notifications final : public interfaces::AlertService, public api::DeadLet
   notify::ChannelDelivery::Dependencies delivery_dependencies();
   Task<> check_channels();
   Task<> check_fleet();
+  Task<> deliver_notice(CoverageNotice notice);
 
   Dependencies parts_;
   AlertSettings alerts_;
@@ -110,6 +117,7 @@ class Notifications final : public interfaces::AlertService, public api::DeadLet
   notify::DigestSender digest_;
   notify::ChannelDelivery delivery_;
   std::unique_ptr<notify::Heartbeat> heartbeat_;
+  std::map<std::string, Find> polled_;  ///< by rule
   async::TaskScope scope_;
 };
 

@@ -5,7 +5,10 @@
 
 #include <fmt/format.h>
 
+#include "base/printable_text.hpp"
 #include "base/shell_word.hpp"
+#include "base/split.hpp"
+#include "notify/text.hpp"
 #include "os/machine.hpp"
 
 namespace etcdmon::app {
@@ -100,6 +103,25 @@ alert::Finding finding_about(const store::HistoryRecorder::Loss& loss) {
       break;
   }
   return finding;
+}
+
+std::vector<alert::Finding> findings_about(std::string subject, std::string_view problem,
+                                           std::string_view why) {
+  if (why.empty()) return {};
+  // An error may quote a key of any length.
+  constexpr std::size_t kLongest = 400;
+  const auto shown = [](std::string_view text) {
+    return notify::truncated(printable_line(text), kLongest);
+  };
+  const auto lines = non_empty_parts(why, "\n");
+  auto summary = fmt::format("{}: {}", problem, shown(lines.front()));
+  if (!summary.ends_with('.') && !summary.ends_with('?')) summary += '.';
+  const auto others = lines.size() - 1;
+  return {{.subject = std::move(subject),
+           .summary = std::move(summary),
+           .detail = others == 0 ? std::string()
+                                 : fmt::format("{}{}", others == 1 ? "Also: " : "Among others: ",
+                                               shown(lines[1]))}};
 }
 
 }  // namespace etcdmon::app

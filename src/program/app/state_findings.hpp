@@ -2,6 +2,8 @@
 #pragma once
 
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "alert/rule_input.hpp"
 #include "store/history/history_recorder.hpp"
@@ -17,5 +19,9 @@ alert::Finding finding_about(const store::WriteFailure& failure, const std::stri
 alert::Finding finding_about(const store::UnusableState& state, const std::string& path);
 /// For HistoryDropped.
 alert::Finding finding_about(const store::HistoryRecorder::Loss& loss);
+
+/// One finding, or none if `why` is empty. Its summary is `problem`, a colon and `why`.
+std::vector<alert::Finding> findings_about(std::string subject, std::string_view problem,
+                                           std::string_view why);
 
 }  // namespace etcdmon::app

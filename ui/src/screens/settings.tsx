@@ -6,7 +6,7 @@ import { HistoryNote } from "../components/history_note";
 import { Link } from "../components/link";
 import { Monitors } from "../components/monitors";
 import { setShortcutsOff, shortcutsAreOff } from "../components/shortcuts";
-import { Sign } from "../components/sign";
+import { Sign, toneOf } from "../components/sign";
 import { usePageTitle } from "../components/title";
 import { useConfiguration, useMe } from "../data/cluster";
 import { useHistoryStatus } from "../data/history";
@@ -14,9 +14,13 @@ import { loginAddress, useResource } from "../data/page";
 import { useRights } from "../data/rights";
 import { onMonitor } from "../data/root";
 import { setTimesUtc, timesAreUtc } from "../data/settings";
+import { useAllAlerts } from "../data/stream";
 import type { Health, HistoryStatus } from "../data/types";
 import { age, count, UNKNOWN } from "../text/units";
 import { Channels } from "./alerts/channels";
+
+// The alerts about the monitor itself have this in the place of a cluster's name.
+const THIS_MONITOR = "etcd-monitor";
 
 function historyText({ kept, type, in: place }: HistoryStatus): string {
   if (!kept) return "disabled";
@@ -26,6 +30,9 @@ function historyText({ kept, type, in: place }: HistoryStatus): string {
 function Monitor() {
   const health = useResource<Health>("/health", { every: 10_000 });
   const history = useHistoryStatus();
+  const alerts = (useAllAlerts().data ?? []).filter(
+    ({ cluster, state }) => cluster === THIS_MONITOR && state === "firing",
+  );
   return (
     <section>
       <h2>This monitor</h2>
@@ -35,8 +42,10 @@ function Monitor() {
             <div>
               <dt>State</dt>
               <dd>
-                <Sign tone={data.problems.length === 0 ? "ok" : "warn"} />
-                {data.problems.join(" ") || (data.status === "standby" ? "standby" : "healthy")}
+                <Sign tone={data.problems.length + alerts.length === 0 ? "ok" : "warn"} />
+                {data.problems.join(" ") ||
+                  (alerts.length > 0 && count(alerts.length, "problem")) ||
+                  (data.status === "standby" ? "standby" : "healthy")}
               </dd>
             </div>
             <div>
@@ -60,6 +69,11 @@ function Monitor() {
           </dl>
         )}
       </Block>
+      {alerts.map(({ id, severity, summary }) => (
+        <p key={id}>
+          <Sign tone={toneOf(severity)} /> <Link href={address(null, "alerts", id)}>{summary}</Link>
+        </p>
+      ))}
       <HistoryNote />
     </section>
   );

@@ -14,11 +14,15 @@ inline constexpr std::string_view kThisMonitor = "etcd-monitor";
 
 /// Its subject and its label `channel` are the name of the channel.
 inline constexpr std::string_view kChannelBroken = "ChannelBroken";
+inline constexpr std::string_view kFileUnusable = "FileUnusable";
 inline constexpr std::string_view kFleetClockDiffers = "FleetClockDiffers";
 inline constexpr std::string_view kFleetConfigDiffers = "FleetConfigDiffers";
+inline constexpr std::string_view kHistoryDelayed = "HistoryDelayed";
 inline constexpr std::string_view kHistoryDropped = "HistoryDropped";
 inline constexpr std::string_view kMonitorOverloaded = "MonitorOverloaded";
 inline constexpr std::string_view kPostgresUnavailable = "PostgresUnavailable";
+inline constexpr std::string_view kRedisUnavailable = "RedisUnavailable";
+inline constexpr std::string_view kReloadRefused = "ReloadRefused";
 inline constexpr std::string_view kStandbyMissing = "StandbyMissing";
 inline constexpr std::string_view kStateNotSaved = "StateNotSaved";
 

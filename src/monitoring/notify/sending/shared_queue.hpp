@@ -37,6 +37,8 @@ class SharedQueue {
 
   store::Outbox& outbox() { return relay_; }
   store::Outbox& redis() { return redis_; }
+  /// Why Redis is unavailable; empty: it is available.
+  const std::string& failure() const { return relay_.shared_failure(); }
   void add_to(metrics::Registry& registry);
   using OpenIncidents = std::function<std::vector<alert::NotificationRouter::OpenIncident>()>;
   /// Reports every minute, and at report_now(), which incidents this monitor keeps open. The

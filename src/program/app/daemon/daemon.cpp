@@ -159,6 +159,15 @@ Result<void> Daemon::start_history() {
     if (!loss.over) findings.push_back(finding_about(loss));
     notifications_->monitor_alerts().set_findings(alert::kHistoryDropped, std::move(findings));
   });
+  notifications_->poll(alert::kHistoryDelayed, [this] {
+    // StateNotSaved reports the same disk, and PostgresUnavailable the same server.
+    const auto* const fleet = state_->fleet();
+    const bool is_reported = settings_.storage.type == store::StorageType::kPostgres
+                                 ? fleet != nullptr && !fleet->failure().empty()
+                                 : state_->failure().has_value();
+    return findings_about("history", "Metrics and events cannot be written",
+                          history_->is_delayed() && !is_reported ? history_->failure() : "");
+  });
   history_->log().extend_retention([this] { return state_->writer().retention_lag(); });
   auto save = [this](store::Change change) { state_->writer().add(std::move(change)); };
   if (auto compared = history_->compare_with_last_run(state_->store(), save); !compared)
@@ -400,6 +409,10 @@ Result<void> Daemon::start_api(api::StandbyClients clients) {
   return api_->start(std::move(clients));
 }
 
+void Daemon::set_findings(std::string_view rule, std::vector<alert::Finding> findings) {
+  notifications_->monitor_alerts().set_findings(rule, std::move(findings));
+}
+
 std::string Daemon::api_address() const {
   return api_->address();
 }
@@ -448,6 +461,7 @@ Task<Result<std::vector<std::string>>> Daemon::reload(Settings settings,
     co_return std::move(reloaded).error();
   for (const auto& warning : warnings) logger_.warn(warning);
 
+  notifications_->send_once(coverage_notices(settings_, settings, SystemClock{}.now().wall));
   for (const auto& name : changes.removed) co_await remove_cluster(name);
   settings_ = std::move(settings);
   digests_ = std::move(digests);

@@ -78,6 +78,8 @@ class Daemon final : private EventPublisher {
   /// removed during its repair; nothing is applied then.
   Task<Result<std::vector<std::string>>> reload(Settings settings,
                                                 std::vector<ConfigDigest> digests);
+  /// Of a rule about the monitor. Call it after start().
+  void set_findings(std::string_view rule, std::vector<alert::Finding> findings);
 
   const Settings& settings() const { return settings_; }
   /// The address that the API listens on: "0.0.0.0:8080".

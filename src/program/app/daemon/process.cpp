@@ -11,12 +11,16 @@
 
 #include <boost/asio/signal_set.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include "alert/rules/about_monitor.hpp"
+#include "app/file_check.hpp"
 #include "app/fleet_settings.hpp"
 #include "app/invocations.hpp"
-#include "app/settings_check.hpp"
 #include "app/state_directory.hpp"
+#include "app/state_findings.hpp"
 #include "async/blocking_pool.hpp"
+#include "async/event.hpp"
 #include "async/timeout.hpp"
 #include "base/units.hpp"
 #include "os/permissions.hpp"
@@ -38,6 +42,7 @@ constexpr std::chrono::seconds kLeaveAfter{4};
 constexpr milliseconds kStepBound{1'000};
 // The files may be on a disk that hangs.
 constexpr std::chrono::seconds kReadWithin{10};
+constexpr std::chrono::seconds kCheckFilesEvery{15};
 
 // A signal handler may only access lock-free global variables.
 std::atomic<bool> stop_asked{false};
@@ -62,12 +67,27 @@ std::shared_ptr<const alert::Invocations> find_invocations(const ProcessOptions&
       invocations_of(options.request.value_or(LoadRequest{}), options.loaded, place));
 }
 
+// What the monitor knows about the files that it is running with.
+struct RunningFiles {
+  std::shared_ptr<FileCheck> check{};  ///< null: the settings cannot be loaded again
+  std::vector<std::string> missing_rules{};
+  std::string problems{};  ///< of the last check
+  std::string refusal{};   ///< why the last reload was refused
+};
+
+RunningFiles running_files(const ProcessOptions& options, const Loaded& loaded) {
+  if (!options.request) return {};
+  return {.check = std::make_shared<FileCheck>(*options.request, loaded),
+          .missing_rules = loaded.missing_rules};
+}
+
 // State of one run, on the loop.
 struct Process {
   Loop& loop;
   SignalSet signals;  ///< installed before the start, since a signal may arrive at any time
   os::StopRequests stop_requests{{.handler = &on_stop_request, .wakes_loop = true}};
   ProcessOptions options;
+  RunningFiles files = running_files(options, options.loaded);
   const Logger& logger;
   std::unique_ptr<Daemon> daemon;
   /// One that found a damaged record. It is kept, since its threads must outlive the loop.
@@ -75,9 +95,11 @@ struct Process {
   Lifecycle lifecycle;                          ///< for parts outside the daemon
   std::unique_ptr<standby::Standby> standby{};  ///< null: there is no fleet
   bool stands_by = false;
+  bool watches = false;  ///< the daemon has started
   async::TaskScope scope;
   async::TaskScope standing_by;
   async::TaskScope reloads;
+  async::Event reloaded;
   int exit_code = EXIT_SUCCESS;
   bool reload_asked = false;
   bool reloading = false;
@@ -120,26 +142,69 @@ Task<> stop(Process& process) {
   process.loop.stop();
 }
 
-// On its own thread, so that monitoring continues meanwhile.
-Task<Result<Loaded>> load_again(LoadRequest request) {
-  async::BlockingPool files({.name = "settings", .threads = 1});
-  const auto load = [request = std::move(request)] { return load_and_check(request); };
+// On the pool's thread, so that monitoring continues meanwhile.
+template <class T>
+Task<Result<T>> read_in_time(Task<Result<T>> reading) {
   const auto deadline = std::chrono::steady_clock::now() + kReadWithin;
-  auto loaded = co_await async::with_deadline(files.run(load), deadline);
-  co_await files.close(deadline);
-  if (loaded) co_return std::move(*loaded);
+  auto read = co_await async::with_deadline(std::move(reading), deadline);
+  if (read) co_return std::move(*read);
   co_return Error{ErrorCode::kDeadlineExceeded,
                   fmt::format("the configuration files could not be read within {}",
                               human_duration(kReadWithin)),
                   Cause::kLocal};
 }
 
-void refuse(const Process& process, std::string_view why) {
+Task<Result<Loaded>> load_again(std::shared_ptr<const FileCheck> check) {
+  async::BlockingPool pool({.name = "settings", .threads = 1});
+  const auto load = [check = std::move(check)] { return check->load(); };
+  const auto deadline = std::chrono::steady_clock::now() + kReadWithin;
+  auto loaded = co_await read_in_time(pool.run(load));
+  co_await pool.close(deadline);
+  co_return loaded;
+}
+
+// A standby has no alerts. It reports its files when it takes over.
+void report_files(const Process& process) {
+  if (!process.watches) return;
+  const auto& files = process.files;
+  process.daemon->set_findings(
+      alert::kReloadRefused,
+      findings_about("configuration", "The monitor refused a reload, and keeps its old settings",
+                     files.refusal));
+  // A refused reload has named the same file already.
+  const bool is_restart_at_risk = !files.problems.empty() && files.refusal.empty();
+  process.daemon->set_findings(
+      alert::kFileUnusable,
+      is_restart_at_risk
+          ? findings_about("files", "The monitor could not load its files again", files.problems)
+          : findings_about("files", "Some alert rules are not being evaluated",
+                           fmt::to_string(fmt::join(files.missing_rules, "\n"))));
+}
+
+// The monitor runs with what it has read. Without this, a lost file would show only when the next
+// start fails, and nothing can send an alert then.
+Task<> watch_files(Process& process) {
+  async::BlockingPool pool({.name = "file check", .threads = 1});
+  while (true) {
+    const auto check = process.files.check;
+    const auto find = [check] { return check->problems(); };
+    const auto found = co_await read_in_time(pool.run(find));
+    if (check != process.files.check) continue;
+    process.reloaded.reset();
+    process.files.problems = found ? *found : found.error().message;
+    report_files(process);
+    co_await process.reloaded.wait_until(std::chrono::steady_clock::now() + kCheckFilesEvery);
+  }
+}
+
+void refuse(Process& process, std::string why) {
   process.logger.error("reload refused; the old configuration stays active", {{"why", why}});
+  process.files.refusal = std::move(why);
+  report_files(process);
 }
 
 Task<> reload(Process& process) {
-  const auto loaded = co_await load_again(*process.options.request);
+  const auto loaded = co_await load_again(process.files.check);
   if (!loaded) co_return refuse(process, loaded.error().message);
   if (!loaded->issues.empty()) co_return refuse(process, config::to_string(loaded->issues));
   if (process.stands_by) {
@@ -148,6 +213,9 @@ Task<> reload(Process& process) {
   }
   const auto done = co_await process.daemon->reload(loaded->settings, loaded->digests);
   if (!done) co_return refuse(process, done.error().message);
+  process.files = running_files(process.options, *loaded);
+  process.reloaded.set();
+  report_files(process);
   for (const auto& line : *done) process.logger.info("reloaded", {{"change", line}});
   if (done->empty()) process.logger.info("reloaded: nothing has changed");
 }
@@ -198,6 +266,8 @@ void start_watching(Process& process, TakeOver from) {
     return;
   }
   if (!started) return fail_to_start(process, started.error());
+  process.watches = true;
+  if (process.files.check) process.reloads.spawn("files", watch_files(process));
   for (const auto& warning : process.options.loaded.warnings) process.logger.warn(warning);
   if (process.options.on_started) process.options.on_started(*process.daemon);
 }

@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "app/daemon/process.hpp"
+#include "app/file_check.hpp"
 #include "app/settings_check.hpp"
 #include "base/printable_text.hpp"
 #include "base/standard_streams.hpp"
@@ -23,6 +24,7 @@ struct RunOptions : Options {
 
   void check(Issues& issues) override {
     std::ranges::move(app::environment_issues(), std::back_inserter(issues));
+    if (auto issue = app::empty_file_issue(start.loaded)) issues.push_back(*std::move(issue));
   }
 };
 

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "alert/rules/about_monitor.hpp"
 #include "base/printable_text.hpp"
 #include "base/shell_word.hpp"
 #include "cli/commands.hpp"
@@ -59,6 +60,20 @@ std::string failing_channels_text(const MonitorClient& monitor) {
   return text;
 }
 
+// The clusters can be healthy while the monitor itself needs attention.
+std::string monitor_problems_text(const MonitorClient& monitor) {
+  const auto own =
+      monitor.get<openapi::Alerts>(fmt::format("/api/v1/alerts?cluster={}", alert::kThisMonitor))
+          .value_or(openapi::Alerts());
+  auto text = failing_channels_text(monitor);
+  for (const auto& each : own.alerts) {
+    if (each.state == "firing" && alert::is_about_monitor(each.rule) &&
+        each.rule != alert::kChannelBroken)
+      text += prose("", printable_line(each.summary), 0);
+  }
+  return text;
+}
+
 Result<Exit> print_monitor_status(const MonitorClient& monitor,
                                   const std::vector<std::string>& clusters,
                                   const StatusOptions& options) {
@@ -72,7 +87,7 @@ Result<Exit> print_monitor_status(const MonitorClient& monitor,
   }
   if (options.output.is_json()) {
     print_as_json(all.size() == 1 ? all[0].document() : openapi::documents_of(all));
-    fmt::print(stderr, "{}", failing_channels_text(monitor));
+    fmt::print(stderr, "{}", monitor_problems_text(monitor));
     return code;
   }
   ETCDMON_TRY(const auto summaries, monitor.get<openapi::Clusters>("/api/v1/clusters"));
@@ -95,7 +110,7 @@ Result<Exit> print_monitor_status(const MonitorClient& monitor,
   // looked up in the same list.
   const auto known = monitor.get<openapi::Incidents>("/api/v1/incidents?limit=1000")
                          .value_or(openapi::Incidents());
-  fmt::print("{}{}", failing_channels_text(monitor),
+  fmt::print("{}{}", monitor_problems_text(monitor),
              follow_up_text(choose_follow_up(all, known.incidents, flags)));
   return code;
 }
