@@ -122,8 +122,12 @@ install: build  ## Install below PREFIX (default /usr/local), honours DESTDIR
 	  SYSTEMD_NSS_DYNAMIC_BYPASS=1 systemd-sysusers $(PREFIX)/lib/sysusers.d/etcd-monitor.conf; fi
 
 MANIFEST = build/$(RELEASE)/install_manifest$(if $(LIBRARIES),,_program).txt
-uninstall:  ## Remove what install put there
+uninstall:  ## Stop and remove the service, and remove what install put there
 	@test -f $(MANIFEST) || { echo "no $(MANIFEST): nothing is known to be installed"; exit 1; }
+# Only a service whose unit is about to be removed: another one may be the package's. An older program has no `service remove`.
+	@unit=$$(grep '/etcd-monitor\.service$$' $(MANIFEST)); \
+	if [ -z "$(DESTDIR)" ] && [ "$$unit" -ef "$$(systemctl show --value -p FragmentPath etcd-monitor.service 2>/dev/null)" ]; then \
+	  "$$(grep '/bin/etcd-monitor$$' $(MANIFEST))" service remove || systemctl disable --now etcd-monitor.service; fi
 	tr '\n' '\0' <$(MANIFEST) | xargs -0 -I{} rm -fv -- "$(DESTDIR){}"
 
 package: have-build  ## Build the Debian packages: build/etcd-monitor_VERSION_ARCHITECTURE.deb and those of the C++ library

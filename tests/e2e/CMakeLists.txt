@@ -96,6 +96,12 @@ set_tests_properties(RejectedClient PROPERTIES LABELS e2e TIMEOUT 300)
 add_test(NAME TeamChannels COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/team_channels_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(TeamChannels PROPERTIES LABELS e2e TIMEOUT 400)
 
+add_test(NAME LostInputs COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/lost_inputs_test.py $<TARGET_FILE:etcd-monitor>)
+set_tests_properties(LostInputs PROPERTIES LABELS e2e TIMEOUT 300)
+
+add_test(NAME ServiceCommands COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/service_test.py $<TARGET_FILE:etcd-monitor>)
+set_tests_properties(ServiceCommands PROPERTIES LABELS e2e TIMEOUT 300)
+
 add_test(NAME UnusableState COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/unusable_state_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(UnusableState PROPERTIES LABELS e2e TIMEOUT 300)
 

@@ -121,7 +121,8 @@ class Recipe(GuestCase):
         configure = "SLACK_WEBHOOK_URL=@slack\n" + configure.replace("config init", f"config init {flags}")
         self.type(configure, prints=f"Wrote {CONFIG}")
         self.type(configure, 1, "already has these settings")
-        self.type(start, prints="(?s)LoadCredential=.*:/root/slack\n.*Started the service")
+        self.type(start, prints=r"(?s)Wrote \S+/apply.conf\n.*Started the service")
+        self.type("systemctl cat etcd-monitor", prints="LoadCredential=.*:/root/slack\n")
         self.type(start, prints=r"\ARestarted the service")
         self.assertEqual(re.findall(r"^\$ (.*)", page, re.MULTILINE), ["etcd-monitor doctor"])
 
@@ -181,6 +182,14 @@ class Recipe(GuestCase):
         self.type(f"echo 'alert: {{}}' >>{CONFIG}; systemctl start etcd-monitor || true; etcd-monitor doctor", 1, "The service has failed: .*alert: unknown key")
         self.type("etcd-monitor config check", 2, f"{CONFIG}:.*unknown key")
 
+    def remove_service(self) -> None:
+        self.type(f"sed -i '$d' {CONFIG}; etcd-monitor service apply")
+        self.type("etcd-monitor service remove", prints=r"(?s)Stopped the service.*/root/client.key +holds a secret")
+        self.type("systemctl is-active etcd-monitor etcd-monitor-renew.timer || true; systemctl is-enabled etcd-monitor || true",
+                  prints=r"\Ainactive\ninactive\ndisabled\n")
+        self.type(f"test -s {STATE}/state.db; test -s {CONFIG}; cd /etc/systemd/system; find etcd-monitor* -type f",
+                  prints=r"\Aetcd-monitor.service.d/override.conf\n\Z")
+
     def test_recipe_and_reboot(self) -> None:
         boot = self.guest.wait_for_boot()
         self.type("cat >/var/tmp/package.deb; dpkg --install /var/tmp/package.deb", stdin=PACKAGE.read_bytes())
@@ -199,6 +208,7 @@ class Recipe(GuestCase):
         self.type(f"sed -i '/^storage:/,+1d' {CONFIG}; etcd-monitor state check; test ! -e data", prints="/var/lib/etcd-monitor/state.db")
         self.update_old_recipe()
         self.expect_named_failures()
+        self.remove_service()
 
 
 class Upgrade(GuestCase):
@@ -220,6 +230,23 @@ class Upgrade(GuestCase):
         self.wait_until(f"ls {directory}/prod/*.json")
         self.type(f"stat -c '%U %a' {directory}/prod/*.db", prints=r"\A(etcd-monitor 600\n)+\Z")
 
+    def restart_with_failed_share(self, point: str, directory: str) -> None:
+        """A FUSE mount without a program covers the disk. Each access hangs while its descriptor is open, and fails once it is closed."""
+        # A failed backup is retried after five minutes, or after the interval if that is shorter.
+        self.type(f"sed -i 's|^backup: {{|&interval: 1m, |' {CONFIG}; etcd-monitor service apply; modprobe fuse")
+        self.type(f"""exec 9<>/dev/fuse; mount -i -t fuse -o fd=9,rootmode=40000,user_id=0,group_id=0,allow_other share {point}
+                      setsid sleep infinity </dev/null >/dev/null 2>&1 & echo $! >/run/share.pid""")
+        self.type("timeout 120 systemctl restart etcd-monitor")
+        self.wait_until("etcd-monitor health")
+        self.type("kill $(cat /run/share.pid)")
+        self.type(f"ls {point}", 2, "not connected|connection abort")
+        self.type("timeout 120 systemctl restart etcd-monitor")
+        self.wait_until("etcd-monitor health")
+        before = self.type(SERVICE_PID).strip()
+        self.type(f"touch /run/share.back; umount --lazy --no-canonicalize --internal-only {point}")
+        self.wait_until(f"find {directory}/prod -maxdepth 1 -name '*.db' -newer /run/share.back | grep .")
+        self.type(f"test $({SERVICE_PID}) = {before}; sed -i 's|interval: 1m, ||' {CONFIG}; etcd-monitor service apply")
+
     def test_state_disks_and_deleted_rule_file(self) -> None:
         boot = self.guest.wait_for_boot()
         self.type("cat >/var/tmp/package.deb", stdin=PACKAGE.read_bytes())
@@ -240,6 +267,7 @@ class Upgrade(GuestCase):
 
         self.type(f"sed -i '/^alerts/d; s|{STATE}/backups|/mnt/disk-2/etcd|' {CONFIG}; etcd-monitor service apply")
         self.expect_backup_in("/disk2/etcd")
+        self.restart_with_failed_share("/mnt/disk-2", "/disk2/etcd")
         self.type("systemctl stop etcd-monitor; umount /mnt/disk-2; sed -i 's|disk-2 none bind,|disk-2 ext4 |' /etc/fstab; systemctl daemon-reload")
         self.type("systemctl start etcd-monitor; systemctl is-failed 'mnt-disk\\x2d2.mount'")
         self.wait_until("etcd-monitor health")

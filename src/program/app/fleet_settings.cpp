@@ -8,6 +8,7 @@
 
 #include "app/invocations.hpp"
 #include "app/state_directory.hpp"
+#include "async/call_within.hpp"
 #include "base/stable_hash.hpp"
 #include "base/version.hpp"
 #include "config/describe.hpp"
@@ -73,9 +74,12 @@ Result<standby::Standby::Options> standby_options(const Settings& settings) {
 
 std::vector<std::string> fleet_warnings(const Settings& settings) {
   const auto& backup = settings.backup;
-  if (!settings.fleet.enabled || backup.directory.empty() || !backup.s3.bucket.empty() ||
-      os::is_on_network_disk(backup.directory))
-    return {};
+  if (!settings.fleet.enabled || backup.directory.empty() || !backup.s3.bucket.empty()) return {};
+  // A share that hangs must not delay the start.
+  const auto is_shared = [directory = backup.directory] {
+    return os::is_on_network_disk(directory);
+  };
+  if (async::call_within(std::chrono::seconds(1), is_shared).value_or(true)) return {};
   return {
       fmt::format("backup.directory: {} is on a local disk, so a standby that takes over will not "
                   "have the backups. Use backup.s3, or a directory that all monitors share",

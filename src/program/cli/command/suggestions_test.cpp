@@ -47,7 +47,7 @@ TEST(Suggestions, NameTheCommandsForAWord) {
       {"restore", "", R"("backup restore-plan", "ctl snapshot restore" or "ctl undelete")"},
       {"defrag", "", R"("ctl defrag" or "repair plan")"},
       {"ls", "", R"("incident list", "alerts list", "silence list" or "rules list")"},
-      {"delete", "", R"("ctl del", "member remove", "user remove" or "silence expire")"},
+      {"delete", "", R"("ctl del", "service remove", "member remove" or "user remove")"},
       {"stop", "", R"("maintenance end", "repair stop-all" or "demo kill")"}};
   for (const auto& [word, next, meant] : table) {
     const auto command = command_named(word, next);

@@ -41,7 +41,8 @@ std::string normal_directory(const std::string& path) {
   return normal;
 }
 
-// As `systemd-escape --path --suffix=mount` names them, for the path and each of its parents.
+// As `systemd-escape --path --suffix=mount` names them, for the path and each of its parents. In a
+// command line of a unit, a backslash is written twice.
 void add_mount_units(std::string_view path, std::set<std::string>& units) {
   std::string name;
   for (const auto part : non_empty_parts(path, "/")) {
@@ -50,7 +51,7 @@ void add_mount_units(std::string_view path, std::set<std::string>& units) {
       const auto byte = static_cast<unsigned char>(c);
       const bool is_kept =
           (byte < 0x80 && std::isalnum(byte) != 0) || c == '_' || (c == '.' && !name.empty());
-      name += is_kept ? std::string(1, c) : fmt::format("\\x{:02x}", byte);
+      name += is_kept ? std::string(1, c) : fmt::format(R"(\\x{:02x})", byte);
     }
     units.insert(name + ".mount");
   }
@@ -66,6 +67,51 @@ std::vector<std::string> mount_points(std::string_view table) {
     if (columns >> device >> point && !device.starts_with('#')) points.push_back(point);
   }
   return points;
+}
+
+// The sandbox hides these places or makes them read-only, even with ProtectSystem=full.
+std::string_view protected_place_of(std::string_view path) {
+  for (const std::string_view place :
+       {"/home", "/root", "/run/user", "/tmp", "/var/tmp", "/usr", "/etc", "/boot", "/efi"})
+    if (is_within(path, place)) return place;
+  return {};
+}
+
+// systemd looks up each path that a unit names. If its disk has failed or hangs, so does the start:
+// the "-" excuses only a missing path. So a path is named only where nothing else opens it.
+Result<std::string> sandbox_settings(const WritableDirectory& directory, std::string_view mounts) {
+  const auto& path = directory.path;
+  const auto& target = directory.target.empty() ? path : directory.target;
+  if (is_within(path, kStateDirectory) && is_within(target, kStateDirectory)) return std::string();
+  // The service's user can then write only where the permissions allow it.
+  if (protected_place_of(path).empty() && protected_place_of(target).empty())
+    return std::string("ProtectSystem=full\n");
+  for (const auto& point : mount_points(mounts)) {
+    const auto place = protected_place_of(point);
+    if (place.empty() || point == place || !is_within(target, point)) continue;
+    return usage_error(
+        "{} is on the disk at {}. Below {}, the service would not start if that disk failed: mount "
+        "it elsewhere, for example below /mnt",
+        path, point, place);
+  }
+  const bool is_hidden = is_home(path) || is_temporary_place(path);
+  return fmt::format("{}{}=\"-{}\"\n", is_home(path) ? "ProtectHome=tmpfs\n" : "",
+                     is_hidden ? "BindPaths" : "ReadWritePaths", path);
+}
+
+// The folder gets a new owner. With `directory: /var/lib`, that of a cluster named etcd is etcd's.
+bool has_only_foreign_files(const fs::path& folder) {
+  std::error_code failure;
+  bool has_files = false;
+  for (fs::directory_iterator entry(folder, failure), end; !failure && entry != end;
+       entry.increment(failure)) {
+    const auto name = entry->path().filename().string();
+    if (name == backup::kUnfinishedFolder || name == "changes" || name.ends_with(".json") ||
+        name.find(".db") != std::string::npos)
+      return false;
+    has_files = has_files || (name != "lost+found" && !name.starts_with('.'));
+  }
+  return has_files;
 }
 
 // Root would follow it, and give any directory to the service.
@@ -97,13 +143,16 @@ std::vector<WritableDirectory> writable_directories(const app::Settings& setting
   return directories;
 }
 
-// With RequiresMountsFor=, or a path without "-", a failed backup disk would also stop all alerts.
-// Without the disk, the backups fail instead, since the empty mount point belongs to root.
-Result<std::string> directory_settings(const std::vector<WritableDirectory>& directories) {
+// With RequiresMountsFor=, a failed backup disk would also stop all alerts, and with After= it
+// would delay them for minutes. Without the disk, the backups fail instead, since the empty mount
+// point belongs to root. Its later mount reaches the running service.
+Result<std::string> directory_settings(const std::vector<WritableDirectory>& directories,
+                                       std::string_view mounts) {
   if (directories.empty()) return std::string();
-  std::set<std::string> mounts;
+  std::set<std::string> units;
   std::string paths;
-  for (const auto& [path, folders] : directories) {
+  for (const auto& directory : directories) {
+    const auto& path = directory.path;
     if (path == "/" || path != printable_line(path) ||
         path.find_first_of("\"\\:%") != std::string::npos) {
       return usage_error(
@@ -111,13 +160,15 @@ Result<std::string> directory_settings(const std::vector<WritableDirectory>& dir
           "backslashes, colons or percent signs",
           printable_line(path));
     }
-    add_mount_units(path, mounts);
-    // The sandbox hides these places, so a permission to write is not enough.
-    if (is_home(path)) paths += "ProtectHome=tmpfs\n";
-    const bool is_hidden = is_home(path) || is_temporary_place(path);
-    paths += fmt::format("{}=\"-{}\"\n", is_hidden ? "BindPaths" : "ReadWritePaths", path);
+    add_mount_units(path, units);
+    ETCDMON_TRY(const auto settings, sandbox_settings(directory, mounts));
+    if (paths != settings) paths += settings;
   }
-  return fmt::format("{0}[Unit]\nWants={1}\nAfter={1}\n", paths, fmt::join(mounts, " "));
+  // Most of these units do not exist, which systemctl would report at each start.
+  return fmt::format(
+      "{}# Waits up to 10 s for the disks of the backups.\n"
+      "ExecStartPre=-+/bin/sh -c 'timeout 10 systemctl start \"$$@\" 2>/dev/null' sh {}\n",
+      paths, fmt::join(units, " "));
 }
 
 Result<std::vector<std::string>> create_writable(const WritableDirectory& directory) {
@@ -134,6 +185,12 @@ Result<std::vector<std::string>> create_writable(const WritableDirectory& direct
   }
   std::vector<std::string> owned;
   for (const auto& name : directory.folders) {
+    if (has_only_foreign_files(path / name)) {
+      return usage_error(
+          "{} has files that are not backups, and the service would become their owner: choose "
+          "another backup.directory",
+          (path / name).string());
+    }
     if (!failure && !fs::exists(path / name, failure))
       failure = os::create_private_directory(path / name);
     owned.push_back((path / name).string());

@@ -9,6 +9,8 @@
 
 #include <fmt/format.h>
 
+#include "app/file_check.hpp"
+#include "app/named_files.hpp"
 #include "base/printable_text.hpp"
 #include "base/service_copy.hpp"
 #include "cli/command/exit.hpp"
@@ -60,10 +62,9 @@ LogLevelMax=notice
 SyslogLevel=notice
 )";
 
-// Secrets are not among these options: a dump has their values under the name without "_file".
-void add_file_options(const config::Node& node, std::set<std::string>& files) {
-  if (node.key.ends_with("_file")) files.insert(node.text);
-  for (const auto& child : node.children) add_file_options(child, files);
+void add_private_keys(const config::Node& node, std::set<std::string>& files) {
+  if (node.key.ends_with("key_file") && !node.text.empty()) files.insert(node.text);
+  for (const auto& child : node.children) add_private_keys(child, files);
 }
 
 std::vector<std::string> split_at(std::string_view text, char separator) {
@@ -114,22 +115,36 @@ bool has_same_settings(const HandedFile& file) {
 }  // namespace
 
 std::vector<std::string> files_to_hand_over(const app::Loaded& loaded) {
-  std::set<std::string> files(loaded.files.begin(), loaded.files.end());
-  add_file_options(config::dump(loaded.settings), files);
+  auto files = app::files_of(loaded);
   std::erase_if(files, [](const std::string& path) {
     return !path.starts_with('/') || path.starts_with(kCredentials);
   });
   return {files.begin(), files.end()};
 }
 
+std::vector<std::string> secret_files(const app::Loaded& loaded) {
+  std::set<std::string> files(loaded.files.begin(), loaded.files.end());
+  files.erase(loaded.config_file);
+  for (const auto& pattern : loaded.settings.alerts.rule_files)
+    for (const auto& name : app::files_named(pattern)) files.erase(name);
+  add_private_keys(config::dump(loaded.settings), files);
+  std::erase_if(files, [](const std::string& path) { return path.starts_with(kCredentials); });
+  return {files.begin(), files.end()};
+}
+
+bool is_written_by_apply(std::string_view text) {
+  return text.starts_with(kHeading);
+}
+
 Result<std::vector<UnitFile>> unit_files(const std::vector<std::string>& files,
-                                         const std::vector<WritableDirectory>& directories) {
+                                         const std::vector<WritableDirectory>& directories,
+                                         std::string_view mounts) {
   std::string drop_in(kDropIn);
   for (const auto& path : files) {
     ETCDMON_TRY(const auto line, credential_lines(path));
     drop_in += line;
   }
-  ETCDMON_TRY(const auto writable, directory_settings(directories));
+  ETCDMON_TRY(const auto writable, directory_settings(directories, mounts));
   drop_in += writable;
   const auto unit = [](std::string_view name, std::string_view text) {
     return UnitFile{fmt::format("/etc/systemd/system/{}", name),

@@ -11,11 +11,15 @@
 
 namespace etcdmon::cli::service {
 
+inline constexpr const char* kUnit = "etcd-monitor.service";
 inline constexpr std::string_view kCredentials = "/run/credentials/etcd-monitor.service/";
 
 /// The configuration file, secrets, rule files and certificates, sorted. Relative paths and the
 /// user's own credentials are left out, since the service can read them.
 std::vector<std::string> files_to_hand_over(const app::Loaded& loaded);
+
+/// Those with a password, a token or a private key, sorted. The configuration file is left out.
+std::vector<std::string> secret_files(const app::Loaded& loaded);
 
 struct UnitFile {
   std::string path;
@@ -23,9 +27,12 @@ struct UnitFile {
 };
 
 /// The drop-in with `files` and `directories`, and the timer for renewals. Errors: systemd cannot
-/// take one of the paths.
+/// take one of the paths; those of directory_settings(), which gets `mounts`.
 Result<std::vector<UnitFile>> unit_files(const std::vector<std::string>& files,
-                                         const std::vector<WritableDirectory>& directories = {});
+                                         const std::vector<WritableDirectory>& directories = {},
+                                         std::string_view mounts = {});
+/// Whether `text` is that of one of unit_files(), of any release.
+bool is_written_by_apply(std::string_view text);
 
 /// How the running service loads its settings, from /proc/PID/cmdline and /proc/PID/environ: the
 /// user's drop-ins may add flags and variables. Both are empty if it is not running.

@@ -48,6 +48,8 @@ alerts:
               ElementsAre("/a.crt", "/a.key", "/ca.crt", "/etc/etcd-monitor/config.yaml",
                           "/flag.crt", "/root/password", "/rules.yml", "/slack", "/slack.crt",
                           "/team", "/team.crt", "/variable"));
+  EXPECT_THAT(secret_files(loaded), ElementsAre("/a.key", "/root/password", "/slack", "/team",
+                                                "/variable", "relative.key"));
 }
 
 TEST(Service, WritesOnlyPathsThatSystemdReadsAsTheyAre) {
