@@ -49,7 +49,10 @@ install_package /next.deb
 inside dpkg-query --show etcd-monitor | grep -q next || fail "apt did not upgrade"
 inside etcd-monitor config check --config=/etc/etcd-monitor/config.yaml >/dev/null || fail "the upgrade changed the configuration"
 
-inside dpkg --purge etcd-monitor >/dev/null
+touch "$root/etc/etcd-monitor/backup.key"
+inside dpkg --purge etcd-monitor >/dev/null 2>&1
+rm "$root/etc/etcd-monitor/backup.key" || fail "purge deleted a key"
+rmdir "$root/etc/etcd-monitor" || fail "purge left the configuration"
 rm "$root/var/lib/etcd-monitor/backups/prod.db" || fail "purge deleted a backup"
 (cd "$root/var/lib" && rmdir etcd-monitor/backups etcd-monitor) || fail "purge left the state"
 left=$(own_files)
