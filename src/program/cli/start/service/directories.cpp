@@ -179,7 +179,7 @@ Result<std::vector<std::string>> create_writable(const WritableDirectory& direct
   fs::path parent;
   for (const auto& part : path) {
     parent /= part;
-    if (!fs::exists(parent, failure) && fs::create_directory(parent, failure))
+    if (!fs::exists(parent, failure) && !failure && fs::create_directory(parent, failure))
       fs::permissions(parent, fs::perms(parent == path ? 0700 : 0755), failure);
     if (failure) break;
   }
