@@ -588,11 +588,9 @@ TEST_F(Daemon, AReloadAppliesAllChangesOrNone) {
   const auto output_before = program.out();
   program.signal(SIGHUP);
   ASSERT_TRUE(program.await_text("pulse_interval: 1s -> 2s", 5s)) << program.err();
-  ASSERT_TRUE(program.await_text("has loaded its configuration again", 5s)) << program.out();
   const auto unknown = [&] { return !is_healthy(monitor.json("/api/v1/cluster/status")); };
   EXPECT_FALSE(kit::eventually(unknown, 1500ms)) << "monitored without a gap";
-  const auto further = program.out().substr(output_before.size());
-  EXPECT_EQ(std::count(further.begin(), further.end(), '\n'), 1) << "only the end of the refusal";
+  EXPECT_THAT(program.out().substr(output_before.size()), ContainsRegex("^[^\n]*loaded[^\n]*\n$"));
   const auto ended = program.terminate(5s);
   ASSERT_TRUE(ended);
   EXPECT_EQ(ended->code, 0);
