@@ -258,7 +258,8 @@ TEST_F(ChannelTest, AProgramReadsAlertsFromItsInputAndReturnsAnExitCode) {
   const kit::TempDir dir;
   for (const auto& row : {
            Row{"cat > \"$0\"", Kind::kDelivered, ""},
-           Row{"echo no printer >&2; exit 1", Kind::kRetry, "no printer"},
+           Row{"echo NO PRINTER | tr A-Z a-z >&2; exit 1", Kind::kRetry, "exit code 1: no printer"},
+           Row{"echo \"cannot open $0\" >&2; exit 1", Kind::kRetry, "<secret>"},
            Row{"exit 65", Kind::kRejected, "65"},
            Row{"sleep 60", Kind::kRetry, "", 300ms},
        }) {

@@ -60,16 +60,14 @@ Task<Outcome> EditingChannel::post(Notification notification, Deadline deadline)
 }
 
 Task<EditingChannel::Answer> EditingChannel::call(net::HttpRequest request, Deadline deadline) {
-  auto reply = co_await dependencies_.send(request, deadline);
+  const auto reply = co_await dependencies_.send(std::move(request), deadline);
   Answer answer;
   if (reply) {
     answer.id = service_.id_of(reply->body);
-    redact_secrets(reply->body, request, service_.secrets);
     answer.outcome = service_.outcome_of(*reply, dependencies_.clock.now().wall);
   } else {
     answer.outcome = outcome_of_error(reply.error());
   }
-  redact_secrets(answer.outcome.why, request, service_.secrets);
   co_return answer;
 }
 

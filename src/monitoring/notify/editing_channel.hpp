@@ -32,7 +32,6 @@ class EditingChannel final : public Channel {
     std::function<net::HttpRequest(const model::Notification&, const std::string& id)> reply;
     std::function<Outcome(const net::HttpReply&, WallTime now)> outcome_of =
         [](const net::HttpReply& reply, WallTime now) { return outcome_of_reply(reply, now); };
-    std::vector<Secret> secrets{};  ///< in bodies and headers
     std::chrono::milliseconds min_send_interval{1'000};
   };
 

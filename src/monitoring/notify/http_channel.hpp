@@ -29,8 +29,6 @@ class HttpChannel final : public Channel {
     std::function<std::vector<net::HttpRequest>(const model::Notification&, const Context&)>
         requests;
     std::vector<std::pair<std::string, Secret>> headers{};  ///< of every request
-    /// Secrets in bodies. Those in URLs, headers and passwords are found without this.
-    std::vector<Secret> secrets{};
     std::function<Outcome(const net::HttpReply&, WallTime now)> outcome_of =
         [](const net::HttpReply& reply, WallTime now) { return outcome_of_reply(reply, now); };
     std::size_t max_parallel_sends = 1;
@@ -60,11 +58,5 @@ using BodyFunction =
 HttpChannel::Options post_json(Secret url, BodyFunction body);
 
 net::HttpRequest json_request(Secret url, std::string body);
-
-/// Replaces secrets in `text` by "<secret>", because a service may send back what it received:
-/// `secrets`, the password, and everything in the URL's path, its query and the headers that looks
-/// like a key.
-void redact_secrets(std::string& text, const net::HttpRequest& request,
-                    const std::vector<Secret>& secrets = {});
 
 }  // namespace etcdmon::notify

@@ -51,7 +51,7 @@ std::optional<seconds> parse_retry_after(std::string_view value, WallTime now) {
   return *when - from;
 }
 
-Outcome outcome_of_reply(const net::HttpReply& reply, WallTime now, bool quote_body) {
+Outcome outcome_of_reply(const net::HttpReply& reply, WallTime now) {
   Outcome outcome{.status = reply.status};
   if (reply.status >= 200 && reply.status < 300) return outcome;
   const bool temporary = reply.status >= 500 || std::ranges::find(kTemporaryErrors, reply.status) !=
@@ -59,8 +59,7 @@ Outcome outcome_of_reply(const net::HttpReply& reply, WallTime now, bool quote_b
   outcome.kind = temporary ? Outcome::Kind::kRetry : Outcome::Kind::kRejected;
   outcome.why = fmt::format("HTTP {}", reply.status);
   if (reply.status >= 300 && reply.status < 400) outcome.why += " (redirects are not followed)";
-  const auto body = quote_body ? one_line(reply.body) : std::string();
-  if (!body.empty()) outcome.why += fmt::format(": {}", body);
+  outcome.answer = reply.body;
   if (temporary) outcome.retry_after = parse_retry_after(reply.header("retry-after"), now);
   return outcome;
 }

@@ -30,6 +30,9 @@ struct Outcome {
   std::map<std::string, std::string> undelivered{};
   /// The recipients that the server has refused, if it has accepted the mail for the others.
   std::vector<std::string> refused{};
+  /// What the service or program answered to a failed attempt. It may contain secrets, so only
+  /// SecretMask::apply() reads it.
+  std::string answer{};
 
   bool delivered() const { return kind == Kind::kDelivered; }
   bool operator==(const Outcome&) const = default;
@@ -37,9 +40,8 @@ struct Outcome {
 std::string_view name_of(Outcome::Kind kind);  ///< "delivered", "retry", "rejected"
 
 /// 2xx is delivered; 408, 425, 429 and 5xx are temporary errors, with Retry-After as the service
-/// asked; everything else, also a redirect, is permanent. `quote_body` adds the start of the body
-/// to `why`; switch it off for services that send secrets back.
-Outcome outcome_of_reply(const net::HttpReply& reply, WallTime now, bool quote_body = true);
+/// asked; everything else, also a redirect, is permanent.
+Outcome outcome_of_reply(const net::HttpReply& reply, WallTime now);
 
 /// There was no answer: always a temporary error, because the operator can correct the settings.
 Outcome outcome_of_error(const Error& error);

@@ -45,12 +45,8 @@ TEST(Outcome, RetryAfterIsSecondsOrADate) {
   }
 }
 
-TEST(Outcome, QuotesTheBodyInOneShortLine) {
-  const auto outcome = outcome_of_reply(
-      {.status = 400, .body = " no\nsuch\x1b[31m channel\r\n" + std::string(900, 'x')}, kNow);
-  EXPECT_THAT(outcome.why, testing::StartsWith("HTTP 400: no such [31m channel"));
-  EXPECT_LT(outcome.why.size(), 230U);
-  EXPECT_EQ(outcome_of_reply({.status = 400, .body = "secret"}, kNow, false).why, "HTTP 400");
+TEST(Outcome, DoesNotQuoteTheBody) {
+  EXPECT_EQ(outcome_of_reply({.status = 400, .body = "secret"}, kNow).why, "HTTP 400");
   EXPECT_EQ(outcome_of_reply({.status = 302}, kNow).why, "HTTP 302 (redirects are not followed)");
 }
 

@@ -4,6 +4,8 @@
 #include <array>
 #include <concepts>
 
+#include "notify/secret_mask.hpp"
+
 namespace etcdmon::notify {
 
 namespace {
@@ -38,7 +40,8 @@ constexpr ChannelType row() {
           [](const ChannelOptions& options) { return (options.*Member).takes_updates(); },
           [](const ChannelOptions& options) { return (options.*Member).pager(); },
           [](const ChannelOptions& options, const ChannelDependencies& dependencies) {
-            return Make(options.*Member, with_ca_file(dependencies, options.*Member));
+            const auto& own = options.*Member;
+            return with_mask(Make(own, with_ca_file(dependencies, own)), SecretMask(own));
           }};
 }
 

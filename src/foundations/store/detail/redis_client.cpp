@@ -63,6 +63,8 @@ std::string encode_command(const std::vector<std::string>& command) {
 }  // namespace
 
 Error redis_error(std::string_view message) {
+  // Redis quotes the arguments of an unknown command. If AUTH is renamed, they are the password.
+  message = message.substr(0, message.find(", with args beginning with"));
   const auto word = message.substr(0, message.find(' '));
   const auto make = [&](ErrorCode code) {
     return Error{code, fmt::format("Redis says {}", message)};

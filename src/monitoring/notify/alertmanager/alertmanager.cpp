@@ -100,10 +100,9 @@ class Alertmanager final : public Channel {
       request.password = options_.password;
       posts.push_back(dependencies_.send(std::move(request), deadline));
     }
-    auto replies = co_await async::when_all(std::move(posts));
+    const auto replies = co_await async::when_all(std::move(posts));
     Outcome failure;
-    for (auto& reply : replies) {
-      if (reply) redact_secrets(reply->body, {}, {options_.password});
+    for (const auto& reply : replies) {
       auto outcome = reply ? outcome_of_reply(*reply, now) : outcome_of_error(reply.error());
       if (outcome.delivered()) co_return outcome;
       if (failure.kind != Outcome::Kind::kRetry) failure = std::move(outcome);

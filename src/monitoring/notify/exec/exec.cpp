@@ -38,7 +38,7 @@ class Exec final : public Channel {
     outcome.kind =
         ran->status.code == kExecDataError ? Outcome::Kind::kRejected : Outcome::Kind::kRetry;
     outcome.why = fmt::format("{}: {}", options_.command.front().reveal(), to_string(ran->status));
-    if (const auto output = one_line(ran->err); !output.empty()) outcome.why += ": " + output;
+    outcome.answer = ran->err;
     co_return outcome;
   }
 

@@ -100,7 +100,6 @@ std::unique_ptr<Channel> make_ntfy(const NtfyOptions& options,
       post_json(Secret(options.url), [options](const auto& notification, auto external_url) {
         return ntfy_body(options, notification, external_url);
       });
-  http.secrets = {options.topic, options.token};
   if (!options.token.empty())
     http.headers.emplace_back("Authorization", Secret("Bearer " + options.token.reveal()));
   return std::make_unique<HttpChannel>(dependencies, std::move(http));

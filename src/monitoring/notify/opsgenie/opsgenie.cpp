@@ -150,7 +150,6 @@ std::unique_ptr<Channel> make_opsgenie(const OpsgenieOptions& options,
     return opsgenie_requests(options, notification, context.external_url);
   };
   http.headers.emplace_back("Authorization", Secret("GenieKey " + options.api_key.reveal()));
-  http.secrets = {options.api_key};
   return std::make_unique<HttpChannel>(dependencies, std::move(http));
 }
 

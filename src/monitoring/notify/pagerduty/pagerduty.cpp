@@ -150,7 +150,6 @@ std::unique_ptr<Channel> make_pagerduty(const PagerDutyOptions& options,
       requests.push_back(json_request(url_for(options, notification), std::move(body)));
     return requests;
   };
-  http.secrets = {options.routing_key};
   return std::make_unique<HttpChannel>(dependencies, std::move(http));
 }
 

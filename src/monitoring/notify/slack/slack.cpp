@@ -146,7 +146,6 @@ EditingChannel::Service bot_service(const SlackOptions& options) {
     return call(options, "chat.postMessage", message);
   };
   service.outcome_of = &outcome_of_slack_reply;
-  service.secrets = {options.bot_token};
   service.min_send_interval = kMinSendInterval;
   return service;
 }

@@ -137,7 +137,6 @@ std::unique_ptr<Channel> make_telegram(const TelegramOptions& options,
                                    {"allow_sending_without_reply", true}};
     return request("sendMessage", detail::text_of(message));
   };
-  service.secrets = {options.bot_token};
   service.outcome_of = [current](const net::HttpReply& reply, WallTime now) {
     return outcome_of_telegram_reply(reply, now, current->chat_id);
   };

@@ -299,7 +299,6 @@ std::unique_ptr<Channel> make_webhook(const WebhookOptions& options,
     sign(request, options, message_id(notification), context.now);
     return std::vector{std::move(request)};
   };
-  http.secrets = {options.signing_secret, options.previous_signing_secret};
   http.max_parallel_sends = 4;
   return std::make_unique<HttpChannel>(dependencies, std::move(http));
 }

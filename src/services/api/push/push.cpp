@@ -5,6 +5,7 @@
 
 #include "notify/common_options.hpp"
 #include "os/machine.hpp"
+#include "notify/secret_mask.hpp"
 
 namespace etcdmon::api {
 
@@ -109,7 +110,7 @@ Task<> Push::send() {
 
 notify::Outcome Push::outcome_of(const Result<net::HttpReply>& reply, WallTime now) const {
   if (!reply) return notify::outcome_of_error(reply.error());
-  auto outcome = notify::outcome_of_reply(*reply, now);
+  auto outcome = notify::SecretMask(options_).apply(notify::outcome_of_reply(*reply, now));
   // A body that the receiver never accepts must not delay the later ones.
   if (!outcome.delivered() && !format_.is_temporary(reply->status))
     outcome.kind = notify::Outcome::Kind::kRejected;
