@@ -218,7 +218,11 @@ void Loader::read_values(const Field& field, void* owner, const Node& list,
 
 void Loader::store(const Field& field, void* owner, const Node& value, const std::string& path) {
   origins_[path] = Origin{source_, value.line};
-  if (const auto stored = field.store(owner, value); !stored) {
+  auto stored = field.store(owner, value);
+  // Spaces and quotes belong to a secret only if its option allows them, as a password does.
+  if (const auto bare = unquoted(value.text); !stored && field.secret && !bare.empty())
+    stored = field.store(owner, Node::text_of(std::string(bare)));
+  if (!stored) {
     const auto hint = field.secret ? std::string() : bytes_hint(value.text);
     add_issue(path, value.line, stored.error().message + hint);
   }

@@ -238,6 +238,22 @@ TEST(Loader, ReadsSecretsFromFiles) {
   EXPECT_THAT(load(Layers{.yaml = "token_file:\n"}).issues, ElementsAre(HasSubstr("has no value")));
 }
 
+TEST(Loader, KeepsTheSpacesAndQuotesOfAPasswordAndTheBytesOfAKey) {
+  const std::pair<std::string, std::string> table[] = {
+      {"\n \npw\r\n\r\n\t\n", "pw"},
+      {"\xEF\xBB\xBFp\xC3\xA4ss\r\n\r\n", "p\xC3\xA4ss"},
+      {" p w \n", " p w "},
+      {"\"pw\"\n", "\"pw\""},
+      {"wrapped\nbase64\n", "wrapped\nbase64"},
+      {"\n\x01\xF3\n\n", "\n\x01\xF3\n"}};
+  for (const auto& [file, password] : table) {
+    const auto outcome = load(
+        Layers{.yaml = "server: {addresses: [h:1], password_file: pw}\n", .files = {{"pw", file}}});
+    EXPECT_THAT(outcome.issues, IsEmpty());
+    EXPECT_EQ(outcome.options.servers.at(0).password.reveal(), password);
+  }
+}
+
 TEST(Loader, AVariableReplacesASecretFileThatMayNotBeRead) {
   Layers layers{.yaml = "server: {addresses: [h:1]}\ntoken_file: private\n",
                 .files = {{"copy", "abc"}}};

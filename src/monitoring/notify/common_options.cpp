@@ -1,5 +1,7 @@
 #include "notify/common_options.hpp"
 
+#include <algorithm>
+
 #include "base/digest.hpp"
 
 namespace etcdmon::notify {
@@ -42,6 +44,22 @@ config::ValueError http_url_error(const Secret& url) {
   if (!text.starts_with("http://") && !text.starts_with("https://"))
     return "must begin with http:// or https://";
   if (text.find_first_of(" \t\r\n") != std::string::npos) return "must not contain spaces";
+  return std::nullopt;
+}
+
+config::ValueError token_error(const Secret& token) {
+  const std::string_view text = token.reveal();
+  const auto has = [text](std::string_view characters) {
+    return text.find_first_of(characters) != std::string_view::npos;
+  };
+  if (has("\r\n")) return "has several lines; it must contain only the value";
+  if (has(" \t\"'")) return "must not contain spaces or quotes";
+  if (std::ranges::any_of(text, [](char c) { return c < '!' || c > '~'; }))
+    return "contains an invisible or non-ASCII character; copy it again as plain text";
+  if (text.find("://") != std::string_view::npos) return "must not be a URL";
+  // Base64 has "=" only at its end.
+  if (text.find_first_not_of('=', text.find('=')) != std::string_view::npos)
+    return "must contain only the value, not NAME=VALUE";
   return std::nullopt;
 }
 

@@ -78,6 +78,8 @@ std::vector<config::ValidationError> check_required(bool enabled,
 
 /// Accepts http:// and https:// URLs, and an empty one.
 config::ValueError http_url_error(const Secret& url);
+/// Accepts one word of ASCII characters, as services issue their keys and tokens, and an empty one.
+config::ValueError token_error(const Secret& token);
 /// Accepts "Name: value".
 config::ValueError header_error(const Secret& header);
 

@@ -57,8 +57,11 @@ TEST(SecretMask, HidesWhatAServiceSendsBack) {
 }
 
 TEST(SecretMask, QuotesTheAnswerInOneShortLine) {
-  const auto outcome = SecretMask(WebhookOptions()).apply(outcome_of_reply(
-      {.status = 400, .body = " no\nsuch\x1b[31m channel\r\n" + std::string(900, 'x')}, {}));
+  const auto outcome =
+      SecretMask(WebhookOptions())
+          .apply(outcome_of_reply(
+              {.status = 400, .body = " no\nsuch\x1b[31m channel\r\n" + std::string(900, 'x')},
+              {}));
   EXPECT_THAT(outcome.why, testing::StartsWith("HTTP 400: no such [31m channel"));
   EXPECT_LT(outcome.why.size(), 230U);
 }

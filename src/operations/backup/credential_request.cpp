@@ -10,6 +10,7 @@
 
 #include "backup/detail/xml.hpp"
 #include "base/rfc3339.hpp"
+#include "config/secret_text.hpp"
 #include "net/percent_encoding.hpp"
 
 namespace etcdmon::backup {
@@ -33,9 +34,8 @@ std::optional<WallTime> time_in(const std::string& text) {
 
 Result<std::string> read_token(const std::string& path) {
   std::ifstream in(path, std::ios::binary);
-  std::string token{std::istreambuf_iterator<char>(in), {}};
-  while (token.ends_with('\n') || token.ends_with('\r')) token.pop_back();
-  if (!token.empty()) return token;
+  const auto token = config::decode_secret(std::string{std::istreambuf_iterator<char>(in), {}});
+  if (!token.empty()) return token.reveal();
   return Error{ErrorCode::kNotFound, "no token in " + path, Cause::kLocal};
 }
 

@@ -1,4 +1,5 @@
 // Named channels in the configuration.
+#include <array>
 #include <map>
 
 #include <fmt/format.h>
@@ -34,6 +35,49 @@ alerts:
     - {name: shop-pager, type: pagerduty, routing_key: s3cret, min_severity: critical}
     - {name: off, type: ntfy, enabled: false}
 )";
+
+Loaded load_secret_file(std::string_view option, const std::string& content) {
+  const auto read = [&](const std::string& path) -> Result<std::string> {
+    return path == "c.yaml" ? fmt::format("alerts: {{{}_file: secret}}}}", option) : content;
+  };
+  return load_settings({{"--config=c.yaml"}, {}, read});
+}
+
+constexpr std::array kTokenOptions{
+    "pagerduty: {routing_key", "opsgenie: {api_key", "telegram: {bot_token",
+    "slack: {bot_token",       "ntfy: {topic",       "ntfy: {token"};
+
+TEST(ChannelSecrets, AreTheSameHoweverTheirFileWasSaved) {
+  std::map<std::string, std::string> values{{"slack: {webhook_url", "https://chat/a?b=c"},
+                                            {"heartbeat: {url", "https://ping/a"}};
+  for (const auto* const option : kTokenOptions) values[option] = "12:a-b_c=";
+  for (const auto& [option, value] : values) {
+    const auto clean = load_secret_file(option, value);
+    for (const auto* const form :
+         {"{}\n\n", "\r\n{}\r\n\r\n", " {}\t\n", "\"{}\"\n", "\xEF\xBB\xBF'{}' \r\n"}) {
+      const auto loaded = load_secret_file(option, fmt::format(fmt::runtime(form), value));
+      EXPECT_EQ(to_string(loaded.issues), "") << option << form;
+      EXPECT_THAT(config::diff(clean.settings, loaded.settings), IsEmpty()) << option << form;
+    }
+  }
+}
+
+TEST(ChannelSecrets, ATokenThatCannotBeRightIsRefused) {
+  for (const auto* const option : kTokenOptions) {
+    for (const auto& [content, why] : {std::pair("# prod\ns3cret\n", "several lines"),
+                                       {"key: s3cret", "spaces or quotes"},
+                                       {"\"s3cret", "spaces or quotes"},
+                                       {"\"\"\n", "spaces or quotes"},
+                                       {"s3cret\xC2\xA0", "non-ASCII"},
+                                       {"KEY=s3cret", "NAME=VALUE"},
+                                       {"https://events/s3cret", "not be a URL"},
+                                       {" \n\n", "is empty"}}) {
+      EXPECT_THAT(to_string(load_secret_file(option, content).issues),
+                  testing::AllOf(HasSubstr(why), Not(HasSubstr("s3cret"))))
+          << option;
+    }
+  }
+}
 
 TEST(NamedChannels, WithoutRoutesEachGetsEverythingLikeASection) {
   const auto loaded = load_channels(kTwoTeams);

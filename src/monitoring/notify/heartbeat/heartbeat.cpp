@@ -101,8 +101,7 @@ Task<Result<void>> Heartbeat::beat() {
   request.headers.emplace_back("Content-Type", Secret("application/json"));
   request.body = heartbeat_body(clusters, now.wall);
   const auto reply = co_await http_.send(std::move(request), now.steady + options_.timeout);
-  const auto outcome =
-      reply ? outcome_of_reply(*reply, now.wall) : outcome_of_error(reply.error());
+  const auto outcome = reply ? outcome_of_reply(*reply, now.wall) : outcome_of_error(reply.error());
   (outcome.delivered() ? delivered_ : failed_).add();
   log_change(outcome.delivered() ? nullptr : "heartbeats are failing", outcome.why);
   if (!outcome.delivered()) co_return Error{ErrorCode::kUnavailable, outcome.why};

@@ -54,8 +54,10 @@ const config::Schema& NtfyOptions::schema() {
       "Send alerts to phones through ntfy.",
       {field("url", &T::url, "URL of the server."),
        field("topic", &T::topic,
-             "Topic to publish to. Keep it secret: anyone who knows it can read the messages."),
+             "Topic to publish to. Keep it secret: anyone who knows it can read the messages.")
+           .rule(token_error),
        field("token", &T::token, "Access token, if the server needs one.")
+           .rule(token_error)
            .env_named("NTFY_TOKEN")});
   return kSchema;
 }

@@ -79,7 +79,9 @@ const config::Schema& OpsgenieOptions::schema() {
   using config::field;
   static const auto kSchema = channel_schema<T>(
       "Send alerts to Opsgenie or Jira Service Management.",
-      {field("api_key", &T::api_key, "Key of an API integration.").env_named("OPSGENIE_API_KEY"),
+      {field("api_key", &T::api_key, "Key of an API integration.")
+           .rule(token_error)
+           .env_named("OPSGENIE_API_KEY"),
        field("api_url", &T::api_url,
              "URL of the API. For the EU region: https://api.eu.opsgenie.com. For Jira Service "
              "Management: https://api.atlassian.com/jsm/ops/integration.")});

@@ -110,6 +110,7 @@ const config::Schema& PagerDutyOptions::schema() {
   static const auto kSchema = channel_schema<T>(
       "Send alerts to PagerDuty.",
       {field("routing_key", &T::routing_key, "Integration key of the service (Events API v2).")
+           .rule(token_error)
            .env_named("PAGERDUTY_ROUTING_KEY"),
        field("url", &T::url,
              "URL for events. For the EU region: https://events.eu.pagerduty.com/v2/enqueue."),

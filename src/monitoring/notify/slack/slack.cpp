@@ -161,6 +161,7 @@ const config::Schema& SlackOptions::schema() {
        field("bot_token", &T::bot_token,
              "Token of a bot (scope chat:write), instead of a webhook: messages are updated when "
              "their alerts change.")
+           .rule(token_error)
            .env_named("SLACK_BOT_TOKEN"),
        field("channel", &T::channel,
              "Channel to post to; required with `bot_token`. Webhooks of Slack apps ignore it and "

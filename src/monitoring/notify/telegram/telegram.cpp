@@ -69,7 +69,9 @@ const config::Schema& TelegramOptions::schema() {
   using config::field;
   static const auto kSchema = channel_schema<T>(
       "Send alerts to Telegram.",
-      {field("bot_token", &T::bot_token, "Token of the bot.").env_named("TELEGRAM_BOT_TOKEN"),
+      {field("bot_token", &T::bot_token, "Token of the bot.")
+           .rule(token_error)
+           .env_named("TELEGRAM_BOT_TOKEN"),
        field("chat_id", &T::chat_id, "ID of the chat, or @name of a public channel."),
        field("api_url", &T::api_url, "URL of Telegram's API, or of your own Bot API server.")});
   return kSchema;

@@ -4,8 +4,8 @@
 #include <random>
 
 #include "notify/common_options.hpp"
-#include "os/machine.hpp"
 #include "notify/secret_mask.hpp"
+#include "os/machine.hpp"
 
 namespace etcdmon::api {
 
