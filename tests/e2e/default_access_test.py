@@ -1,5 +1,6 @@
 #!/usr/bin/python3 -B
 """default_access_test.py ETCD_MONITOR: with default settings, clients without a credential read no private text and change nothing.
+Viewers do not see written prefixes, and failing channels and stores do not show their secrets.
 
 It needs root, for a second network namespace and the user nobody."""
 
@@ -7,13 +8,15 @@ import json
 import os
 import re
 import shutil
+import socketserver
 import subprocess
 import sys
+import threading
 import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
-from harness import MonitorCase, Program, Receiver  # noqa: E402
+from harness import MonitorCase, Program, Receiver, free_port  # noqa: E402
 
 MARKER = "m4rk3r"
 ADDRESS = "192.0.2.1"
@@ -124,6 +127,21 @@ class DefaultAccess(MonitorCase):
         self.assertEqual(self.changeable_state(), before)
         self.assertEqual(before[0]["silences"][0]["created_by"], "ann")
 
+    def check_routes_as_a_viewer(self):
+        def is_sampled():
+            for number in range(3):
+                self.ctl("put", f"/customers/alice/{number}", "value")
+            return "/customers/" in self.own("/api/v1/writes")
+        self.wait("a sample of the writes", is_sampled)
+        created = subprocess.run([self.program, "token", "create", "wall", "--role=viewer", f"--config={self.config}"], capture_output=True, text=True)
+        login = ["-H", f"Authorization: Bearer {created.stdout.strip()}"]
+        self.wait("the token", lambda: self.curl("local user", "/api/v1/alerts", *login)[0] == 200)
+        for route, methods in json.loads(self.own("/openapi.json"))["paths"].items():
+            if "get" in methods and "stream" not in route:
+                with self.subTest(route=route):
+                    text = self.curl("local user", route.replace("{id}", self.incident) + "?cluster=prod", *login)[1]
+                    self.assertNotIn("/customers/", text)
+
     def check_commands_of_another_user(self):
         status = self.command("status", prefix=NOBODY)
         self.assertRegex(status.stdout, rf"(?s)^prod: \w+\n.*m1 +leader.*: sudo etcd-monitor status --api-port={self.port}\n$", status.stderr)
@@ -148,10 +166,74 @@ class DefaultAccess(MonitorCase):
     def test_only_credentials_give_access(self):
         self.plant_markers()
         self.check_all_routes()
+        self.check_routes_as_a_viewer()
         self.check_commands_of_another_user()
         self.check_credentials_over_plain_http()
         self.monitor.stop()
         self.assertEqual(list(self.home.iterdir()), [])
+
+
+class RedisWithoutAuth(socketserver.StreamRequestHandler):
+    """As a Redis in which AUTH is renamed."""
+
+    def handle(self):
+        words = self.request.recv(4096).decode().split("\r\n")[2::2]
+        self.wfile.write(f"-ERR unknown command '{words[0]}', with args beginning with: {words[1:]}\r\n".encode())
+
+
+class FailuresKeepSecrets(MonitorCase):
+    """Each secret is a short word without digits, and each server sends back what it has received."""
+
+    program = DefaultAccess.program
+    secret = "mrkr"
+
+    def command(self, *words):
+        done = subprocess.run([self.program, *words, f"--config={self.config}"], capture_output=True, text=True)
+        return done.stdout + done.stderr
+
+    def test_no_failing_channel_or_store_shows_one(self):
+        subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+        secret = self.secret
+        echo = self.enterContext(Receiver(lambda request: (400, f"{request.path} has the wrong key {secret}".encode())))
+        redis = self.enterContext(socketserver.ThreadingTCPServer(("127.0.0.1", 0), RedisWithoutAuth))
+        threading.Thread(target=redis.serve_forever, daemon=True).start()
+        self.addCleanup(redis.shutdown)
+        url = f"{echo.url}/{secret}"
+        closed = free_port()
+        channels = {**{chat: {"webhook_url": url} for chat in ("slack", "teams", "discord", "mattermost")},
+                    "webhook": {"url": echo.url, "headers": [f"X-Key: {secret}"]},
+                    "pagerduty": {"url": echo.url, "routing_key": secret},
+                    "opsgenie": {"api_url": echo.url, "api_key": secret},
+                    "telegram": {"api_url": echo.url, "bot_token": f"1:{secret}", "chat_id": "1"},
+                    "ntfy": {"url": echo.url, "topic": secret},
+                    "alertmanager": {"urls": [echo.url], "username": "ann", "password": secret},
+                    "email": {"smtp_server": "127.0.0.1", "smtp_port": closed, "from": "a@example.com", "to": ["b@example.com"],
+                              "username": "ann", "password": secret},
+                    "exec": {"command": [sys.executable, "-c", "import argparse; argparse.ArgumentParser().parse_args()", f"--token={secret}"]}}
+        types = re.search(r"available channels: (.*)", subprocess.run([self.program, "alerts", "test", "unknown", "--config=/dev/null"],
+                                                                     capture_output=True, text=True).stderr)[1]
+        self.assertCountEqual(channels, types.split(", "))
+        self.start_cluster()
+        self.configure(alerts={**{name: {"enabled": True, **options} for name, options in channels.items()},
+                               "heartbeat": {"enabled": True, "url": url}},
+                       export={"remote_write": {"enabled": True, "url": url, "interval": "1s"}},
+                       storage={"type": "postgres", "postgres": {"url": f"postgresql://127.0.0.1:{closed}/monitor", "password": secret}},
+                       queue={"type": "redis", "redis": {"url": f"redis://127.0.0.1:{redis.server_address[1]}", "password": secret}},
+                       backup={"interval": 0,
+                               "s3": {"endpoint": echo.url, "bucket": "backups", "access_key": "id", "secret_key": secret, "session_token": secret}})
+        self.start_monitor()
+        self.wait("the monitor", lambda: self.api("cluster/status")["healthy"])
+        shown = {name: self.command("alerts", "test", name) for name in channels}
+        for name in set(channels) - {"email"}:
+            self.assertIn("<secret>", shown[name], name)
+        self.wait("the failed push", lambda: "cannot push metrics" in self.monitor_log())
+        shown["doctor"] = self.command("doctor")
+        for store in ("postgres", "redis", "bucket", "heartbeat"):
+            self.assertRegex(shown["doctor"], rf"(?mi)^ *failed +{store} ")
+        shown |= {path: json.dumps(self.api(path)) for path in ("alerts/channels", "alerts", "incidents", "audit", "events", "config")}
+        shown |= {"status": self.command("status"), "log": self.monitor_log()}
+        for place, text in shown.items():
+            self.assertNotIn(secret, text, place)
 
 
 if __name__ == "__main__":

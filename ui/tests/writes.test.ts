@@ -140,15 +140,26 @@ test.each([
   await page.context().close();
 });
 
-test("without the permission `keys`, there are no keys and no links to them", async () => {
+test("without the permission `keys`, the writes are neither requested nor shown", async () => {
+  const requested: string[] = [];
   const { page } = await open(KEYS, async (page) => {
-    await withAnswer(() => ({ shows_keys: false }))(page);
-    await changeAnswers(page, "/auth/me", () => ({ authentication: true, may: ["read"] }));
+    page.on("request", (request) => requested.push(new URL(request.url()).pathname));
+    await changeAnswers(page, "/auth/me", () => ({ authentication: true, may: ["read"], clusters: [] }));
   });
+  await page.getByText("Your roles do not include the permission “keys”.").waitFor();
+  expect(await page.locator(".writes").count()).toBe(0);
+  expect(requested).not.toContain(PATH);
+  await page.context().close();
+});
+
+test("without `api.keys`, the writes have no single keys", async () => {
+  const { page } = await open(
+    KEYS,
+    withAnswer(() => ({ shows_keys: false })),
+  );
   await page.getByText("Single keys are shown only with").waitFor();
   expect(await names(page)).toContain("shop");
   expect(await names(page)).not.toContain("shop/cart");
-  expect(await page.locator(".write-table a").count()).toBe(0);
   await page.context().close();
 });
 

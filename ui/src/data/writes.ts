@@ -3,6 +3,7 @@ import { useEffect, useState } from "react";
 import type { Range } from "../charts/scale";
 import { query } from "./client";
 import { useResource } from "./page";
+import { useRights } from "./rights";
 import type { WriteHistory } from "./types";
 
 /** As the API takes them. `to` is null for the present. */
@@ -24,8 +25,11 @@ export const isoTimes = ({ from, to }: Range) => ({
 const pathOf = (cluster: string, under: string, { from, to }: Times) =>
   query("/api/v1/writes", { cluster, from, to, under: under || null });
 
-export const useWrites = (cluster: string, under: string, times: Times) =>
-  useResource<WriteHistory>(pathOf(cluster, under, times), { every: times.to === null ? REFRESH.live : REFRESH.past });
+/** Without the permission `keys`, nothing is requested. */
+export function useWrites(cluster: string, under: string, times: Times) {
+  const path = useRights().may("keys", cluster) ? pathOf(cluster, under, times) : null;
+  return useResource<WriteHistory>(path, { every: times.to === null ? REFRESH.live : REFRESH.past });
+}
 
 export function usePickedWrites(cluster: string, under: string, picked: Range | null) {
   const wanted = picked && picked.to > picked.from ? pathOf(cluster, under, isoTimes(picked)) : null;

@@ -11,7 +11,7 @@
 namespace etcdmon::api {
 
 void WriteHistory::add_to(HttpRouter& router) {
-  router.add({"GET", "/api/v1/writes", Access::cluster(auth::Action::kRead),
+  router.add({"GET", "/api/v1/writes", Access::cluster(auth::Action::kKeys),
               "writes by resource or prefix over time, estimated from samples"},
              this, &WriteHistory::answer);
 }
@@ -30,7 +30,7 @@ Task<net::Response> WriteHistory::answer(const net::Request& request, const Call
                                                 page.range.resolution);
   if (!periods) co_return refusal(request, periods.error());
   page.problem = source_.problem(page.cluster);
-  page.shows_keys = source_.keeps_keys() && caller.may(auth::Action::kKeys, page.cluster);
+  page.shows_keys = source_.keeps_keys();
   page.view = views_.view(page.cluster);
   co_return json_response(200, prefixes::to_json_text(page, *periods));
 }

@@ -77,10 +77,11 @@ TEST_F(WriteHistoryTest, ShowsAStormThatHasEnded) {
   EXPECT_EQ(page["groups"][1]["rates"]["writes_per_second_before"], 40);
 }
 
-TEST_F(WriteHistoryTest, WholeKeysNeedThePermissionAndTheSetting) {
-  const auto reader = test::caller_on("prod", {auth::Action::kRead});
-  EXPECT_THAT(ask("", reader).dump(), testing::Not(testing::HasSubstr("cart")));
-  EXPECT_EQ(request("?cluster=prod", test::caller_on("other", {auth::Action::kRead})).status, 403);
+TEST_F(WriteHistoryTest, PrefixesNeedThePermissionAndWholeKeysTheSetting) {
+  using enum auth::Action;
+  EXPECT_EQ(request("", test::caller_on("prod", {kRead, kAlert, kOperate})).status, 403);
+  EXPECT_EQ(request("?cluster=prod", test::caller_on("other", {kRead, kKeys})).status, 403);
+  EXPECT_THAT(ask("", test::caller_on("prod", {kRead, kKeys})).dump(), testing::HasSubstr("cart"));
   keeps_keys_ = false;
   EXPECT_THAT(ask("").dump(), testing::Not(testing::HasSubstr("cart")));
 }

@@ -5,6 +5,7 @@ import type { Range } from "../../charts/scale";
 import { ChartArea, type Selection, useSelection } from "../../charts/selection";
 import { Problem, query } from "../../data/client";
 import { MINUTE, useNow } from "../../data/page";
+import { useRights } from "../../data/rights";
 import type { WriteHistory } from "../../data/types";
 import { isoTimes, type Times, usePickedWrites, useWrites } from "../../data/writes";
 import { inSteps, type Measure, periodOf, risenMeasure, sampledPeriodOf } from "../../judge/writes";
@@ -64,9 +65,7 @@ function Notes({ shown, hasGaps, now }: { shown: WriteHistory; hasGaps: boolean;
       {shown.note}
       {hasRows && before && ` “Before” is ${span(before.from, before.to, now)}.`}
       {hasGaps && " Hatched times have no samples."}
-      {hasRows && !shown.shows_keys && (
-        <Prose text=" Single keys are shown only with `api.keys: true` and the permission “keys”." />
-      )}
+      {hasRows && !shown.shows_keys && <Prose text=" Single keys are shown only with `api.keys: true`." />}
     </p>
   );
 }
@@ -89,6 +88,7 @@ export function Writes(props: Props & { selection: Selection }) {
   const { cluster, times, range, under = "", rankedBy, selection, children } = props;
   const { cursor } = selection;
   const now = useNow(MINUTE);
+  const isPermitted = useRights().may("keys", cluster);
   const whole = useWrites(cluster, under, times);
   const chosen = useView().parameters.get("measure");
   const usual = rankedBy ?? risenMeasure(whole.data);
@@ -101,6 +101,7 @@ export function Writes(props: Props & { selection: Selection }) {
     currentTarget.closest<HTMLElement>("[tabindex]")?.focus({ preventScroll: true });
     selection.clear();
   };
+  if (!isPermitted) return null;
   return (
     <div className="writes">
       <div className="writes-head">
@@ -165,6 +166,7 @@ export function Writes(props: Props & { selection: Selection }) {
 export function WritesSection({ children, ...props }: Props) {
   const metrics = (picked: Range) => query(address(props.cluster, "metrics"), isoTimes(picked));
   const selection = useSelection(props.range, (picked) => go(metrics(picked)));
+  if (!useRights().may("keys", props.cluster)) return null;
   return (
     <ChartArea className="section" name="Writes" selection={selection}>
       <Writes {...props} selection={selection}>
