@@ -49,7 +49,7 @@ type NewInAlerts = "next" | "incident_id" | "metric" | "metric_threshold" | "uni
 /** What only the list of a cluster's alerts has. */
 type Listed = Pick<
   Schemas["ListedAlert"],
-  "acknowledgement" | "muted_by" | "notified" | "folded_into" | "problem_ended_at" | "rank"
+  "acknowledgement" | "muted_by" | "notified" | "not_notified" | "folded_into" | "problem_ended_at" | "rank"
 >;
 export type Alert = Omit<Schemas["Alert"], NewInAlerts> & {
   next?: Advice | null;

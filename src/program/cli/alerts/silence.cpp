@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include "base/printable_text.hpp"
+#include "base/units.hpp"
 #include "cli/alerts/requests.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/print_json.hpp"
@@ -27,6 +28,7 @@ struct SilenceOptions : HandlingOptions {
   TextFlag rule{*this, {"rule", "name", "Only this rule."}};
   TextFlag member{*this, {"member", "name", "Only this member."}};
   TextFlag alert{*this, {"alert", "ID", "Only this alert."}};
+  StartFlag start{*this};
 
   void check(Issues& issues) override {
     if (arguments.empty() && !cluster && !rule && !member && !alert)
@@ -53,9 +55,11 @@ Result<Exit> list_silences(const MonitorClient& monitor, const SilenceListOption
   }
   std::vector<std::vector<std::string>> rows = {
       {"ID", "STATE", "ENDS", "BY", "MATCHERS", "COMMENT"}};
-  for (const auto& each : answer.silences)
-    rows.push_back({each.id, each.state, relative_time(each.ends_at), each.created_by,
+  for (const auto& each : answer.silences) {
+    const auto start = each.state == "pending" ? ", starts " + relative_time(each.starts_at) : "";
+    rows.push_back({each.id, each.state + start, relative_time(each.ends_at), each.created_by,
                     fmt::to_string(fmt::join(each.matchers, ",")), each.comment});
+  }
   return print_table(options, document, rows, "no silences found");
 }
 
@@ -94,17 +98,35 @@ Result<std::vector<std::string>> silence_matchers(const MonitorClient& monitor,
   return matchers;
 }
 
+std::string created_silence_text(const openapi::CreatedSilence& silence) {
+  const auto start = silence.state == "pending"
+                         ? fmt::format("starts {} and ", relative_time(silence.starts_at))
+                         : std::string();
+  auto text = fmt::format("{} {}ends {}\nMutes all alerts with {}.\n", silence.id, start,
+                          relative_time(silence.ends_at), fmt::join(silence.matchers, ", "));
+  if (!silence.firing_rules.empty())
+    text += fmt::format("Firing now: {}.\n", fmt::join(silence.firing_rules, ", "));
+  if (const auto& clusters = silence.mutes_quorum_loss_of; !clusters.empty()) {
+    text += fmt::format(
+        "Nobody will be notified even if {} loses quorum. For planned work, use `etcd-monitor "
+        "maintenance start` instead.\n",
+        clusters.size() == 1 ? clusters.front()
+                             : fmt::format("one of {} clusters", clusters.size()));
+  }
+  return text;
+}
+
 Result<Exit> add_silence(const MonitorClient& monitor, const SilenceOptions& options) {
   ETCDMON_TRY(const auto matchers, silence_matchers(monitor, options));
   auto body = body_with_reason(options, "created_by");
   body.emplace("for", "1h");
   body["matchers"] = matchers;
+  if (options.start) body["starts_at"] = to_rfc3339(*options.start);
   ETCDMON_TRY(const auto answer, monitor.post<openapi::CreatedSilence>("/api/v1/silences", body));
   for (const auto& warning : answer.warnings)
     fmt::print(stderr, "warning: {}\n",
                printable_line(in_command_line_terms(warning, options.given)));
-  return print_answer(options.output, answer.document(),
-                      fmt::format("{} ends {}\n", answer.id, relative_time(answer.ends_at)));
+  return print_answer(options.output, answer.document(), created_silence_text(answer));
 }
 
 Result<Exit> expire_silence(const MonitorClient& monitor, const QueryOptions& options) {
@@ -125,7 +147,7 @@ Command silence_command() {
       .examples =
           "  etcd-monitor silence add HighLatency --cluster=prod --for=2h "
           "--comment='new disk'\n"
-          "  etcd-monitor silence add --member=m2\n"
+          "  etcd-monitor silence add --member=m2 --start=22:00\n"
           "  etcd-monitor silence add --alert=9f3b7a\n"
           "  etcd-monitor silence list\n"
           "  etcd-monitor silence expire 5c1e09\n",

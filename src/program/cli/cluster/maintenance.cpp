@@ -16,6 +16,7 @@
 #include "base/units.hpp"
 #include "cli/command/interrupt.hpp"
 #include "cli/command/login_name.hpp"
+#include "cli/command/time_flag.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/incident_text.hpp"
 #include "cli/output/print_json.hpp"
@@ -63,6 +64,7 @@ struct MaintenanceStartOptions : WaitOptions {
   TextFlag member{*this,
                   {"member", "list",
                    "Names or ids of the members to be stopped. Default: all. Can be repeated."}};
+  StartFlag start{*this};
   Flag<Duration> length{
       *this,
       {"for", "duration", "The maintenance expires after this time.", kDefaultLength},
@@ -137,14 +139,22 @@ void print_unsent(const openapi::Maintenance& maintenance) {
 void print_maintenance(const openapi::Maintenance& maintenance) {
   const auto& reason = maintenance.reason;
   const bool has_ended = maintenance.state == "ended";
+  const bool is_scheduled = maintenance.state == "planned";
+  const auto until =
+      is_scheduled ? fmt::format("from {} until", moment_text(maintenance.starts_at)) : "until";
   fmt::print("{}\nMaintenance of {} by {} {} {}{}. {} of {} members done.\n\n{}",
              headline_text(maintenance.headline), maintenance.cluster, maintenance.by,
-             has_ended ? "ended at" : "until",
+             has_ended ? "ended at" : until,
              moment_text(has_ended ? maintenance.ended_at : maintenance.until),
              reason.empty() ? "" : fmt::format(": {}", reason), exact_number(maintenance.done, "?"),
              maintenance.members.size(), members_text(maintenance.members));
   if (!has_ended) print_steps(maintenance);
   print_unsent(maintenance);
+  // `maintenance end` ends only one that is running.
+  if (is_scheduled) {
+    fmt::print("\nTo cancel it: etcd-monitor api {}/{} --method=DELETE\n", kMaintenancePath,
+               maintenance.id);
+  }
 }
 
 void print_plan_of_maintenance(const openapi::MaintenancePlan& plan) {
@@ -325,6 +335,7 @@ Result<Exit> start_maintenance(const MonitorClient& monitor,
   ETCDMON_TRY(const auto cluster, chosen_name(monitor, options));
   json body{{"cluster", cluster}, {"for", options.length.text()}, {"by", login_name()}};
   if (options.member) body["members"] = names_in_flag(options.member);
+  if (options.start) body["starts_at"] = to_rfc3339(*options.start);
   if (options.reason) body["reason"] = *options.reason;
   if (options.dry_run) {
     const auto path = fmt::format("{}?dry_run=true", kMaintenancePath);
@@ -385,7 +396,7 @@ Command maintenance_command() {
           "--wait-timeout.",
       .examples =
           "  etcd-monitor maintenance start --for=1h --comment='etcd 3.6.13'\n"
-          "  etcd-monitor maintenance start --member=m1 --for=20m --dry-run\n"
+          "  etcd-monitor maintenance start --member=m1 --start=22:00 --for=20m --dry-run\n"
           "  etcd-monitor maintenance status --wait-safe && ssh m2 systemctl restart etcd\n"
           "  etcd-monitor maintenance status --cluster=prod -o json\n"
           "  etcd-monitor maintenance extend --for=30m\n"

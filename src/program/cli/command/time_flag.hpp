@@ -2,7 +2,9 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
+#include "base/clock.hpp"
 #include "cli/command/options.hpp"
 
 namespace etcdmon::cli {
@@ -15,6 +17,15 @@ struct TimeFlag : TextFlag {
            std::string default_value = {});
   /// --to, the end of the period that begins at `from`.
   TimeFlag(Options& owner, const TimeFlag& from);
+};
+
+/// As parse_time(), but it looks ahead: a time of day is the next one, and a duration counts from
+/// `now`. Errors: kInvalidArgument, also for a time in the past.
+Result<WallTime> parse_start(std::string_view text, WallTime now);
+
+/// --start, for something that can be scheduled.
+struct StartFlag : Flag<WallTime> {
+  explicit StartFlag(Options& owner);
 };
 
 }  // namespace etcdmon::cli

@@ -5,6 +5,8 @@
 #include <map>
 #include <utility>
 
+#include "alert/engine_state.hpp"
+
 namespace etcdmon::api {
 
 namespace {
@@ -68,21 +70,40 @@ void count(const store::Attempt& attempt, const States& states, SilencePreview& 
 
 }  // namespace
 
-Task<Result<SilencePreview>> preview(AlertService& service, const ViewSource& views,
-                                     SilenceList silences, WallTime now) {
-  SilencePreview preview;
+std::vector<model::AlertPtr> firing_alerts_matched(const ViewSource& views,
+                                                   const SilenceList& silences) {
   std::vector lists{views.monitor().alerts};
   for (const auto& view : views.views()) {
     if (view) lists.push_back(view->alerts);
   }
+  std::vector<model::AlertPtr> matched;
   for (const auto& alerts : lists) {
     for (const auto& alert : *alerts) {
-      if (alert->state != model::AlertState::kFiring || !is_muted_by(*alert, silences)) continue;
-      preview.alerts.push_back(alert->id);
-      preview.routes = alert::merge_routes(
-          std::move(preview.routes),
-          alert::preview_routes(service.notification_router().options(), *alert->labels, now));
+      if (alert->state == model::AlertState::kFiring && is_muted_by(*alert, silences))
+        matched.push_back(alert);
     }
+  }
+  return matched;
+}
+
+bool mutes_quorum_loss(const alert::Silence& silence, const std::string& cluster,
+                       const alert::RoutingOptions& routing) {
+  auto labels = routing.labels_of(cluster);
+  labels["alertname"] = name_of(model::Check::kQuorumLost);
+  labels["severity"] = name_of(model::Severity::kCritical);
+  labels["cluster"] = cluster;
+  labels["instance"] = alert::instance_label(cluster, {});
+  return promql::all_match(silence.matchers, labels);
+}
+
+Task<Result<SilencePreview>> preview(AlertService& service, const ViewSource& views,
+                                     SilenceList silences, WallTime now) {
+  SilencePreview preview;
+  for (const auto& alert : firing_alerts_matched(views, silences)) {
+    preview.alerts.push_back(alert->id);
+    preview.routes = alert::merge_routes(
+        std::move(preview.routes),
+        alert::preview_routes(service.notification_router().options(), *alert->labels, now));
   }
   States states;
   const store::AlertHistoryQuery recent{.from = now - kPast};

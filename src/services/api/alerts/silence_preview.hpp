@@ -21,6 +21,14 @@ struct SilencePreview {
   std::size_t critical = 0;  ///< those of them about a critical alert
 };
 
+/// The alerts that fire now, and that one of the silences matches.
+std::vector<model::AlertPtr> firing_alerts_matched(const ViewSource& views,
+                                                   const std::vector<alert::Silence>& silences);
+
+/// Whether the silence would match the alert QuorumLost of this cluster.
+bool mutes_quorum_loss(const alert::Silence& silence, const std::string& cluster,
+                       const alert::RoutingOptions& routing);
+
 /// What all of them mute together. Reads at most the last 20 000 state changes and deliveries.
 /// Errors: those of AlertService::history() and attempts().
 Task<Result<SilencePreview>> preview(AlertService& service, const ViewSource& views,

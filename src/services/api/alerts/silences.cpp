@@ -77,8 +77,9 @@ bool names_one_of(const LabelMatcher& matcher, const std::vector<std::string>& n
 }  // namespace
 
 std::string_view state_of(const Silence& silence, WallTime now) {
-  if (silence.active(now)) return "active";
-  return now < silence.starts_at ? "pending" : "expired";
+  // One that was ended before its start has the two times in reverse order.
+  if (silence.ends_at <= now) return "expired";
+  return now < silence.starts_at ? "pending" : "active";
 }
 
 void Silences::add_to(HttpRouter& router) {
@@ -184,6 +185,20 @@ std::vector<std::string> Silences::warnings_of(const Silence& silence, const Cal
   return warnings;
 }
 
+// The caller has the permission on every cluster that the silence can mute.
+void Silences::write_what_it_mutes(JsonWriter& out, const Silence& silence) const {
+  std::vector<std::string> rules;
+  for (const auto& alert : firing_alerts_matched(views_, {silence})) {
+    if (std::ranges::find(rules, alert->rule) == rules.end()) rules.push_back(alert->rule);
+  }
+  std::vector<std::string> clusters;
+  for (const auto& cluster : views_.clusters()) {
+    if (mutes_quorum_loss(silence, cluster, service_.notification_router().options()))
+      clusters.push_back(cluster);
+  }
+  out.member("firing_rules", rules).member("mutes_quorum_loss_of", clusters);
+}
+
 Task<Silences::Change> Silences::put(const Request& request, const Caller& caller,
                                      Silence silence) {
   if (!silence.id.empty()) {
@@ -226,6 +241,7 @@ Task<Response> Silences::create(const Request& request, const Caller& caller) {
   JsonWriter out;
   out.begin_object();
   write_fields(out, *made, now);
+  write_what_it_mutes(out, *made);
   out.member("warnings", warnings_of(*made, caller)).end_object();
   auto response = json_response(201, out.take());
   response.headers.push_back({"Location", "/api/v1/silences/" + made->id});

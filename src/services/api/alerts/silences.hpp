@@ -59,6 +59,8 @@ class Silences {
   /// What the silence names and does not exist: a mistyped name mutes nothing.
   std::vector<std::string> warnings_of(const alert::Silence& silence, const Caller& caller) const;
 
+  void write_what_it_mutes(JsonWriter& out, const alert::Silence& silence) const;
+
   AlertService& service_;
   const RuleSource& rules_;
   const ViewSource& views_;

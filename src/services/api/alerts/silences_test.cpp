@@ -105,6 +105,30 @@ TEST_F(SilencesTest, CreatesListsAndEndsSilences) {
   EXPECT_EQ(ask("DELETE", "/api/v1/silences/60").status, 404);
 }
 
+TEST_F(SilencesTest, OneThatIsEndedBeforeItStartsHasExpired) {
+  const auto made =
+      ask("POST", "/api/v1/silences",
+          R"({"matchers": ["cluster=prod"], "for": "2h", "starts_at": "2025-10-10T00:00:00Z"})");
+  EXPECT_EQ(json::parse(made.body)["state"], "pending");
+  EXPECT_EQ(json::parse(ask("DELETE", "/api/v1/silences/5f").body)["state"], "expired");
+}
+
+TEST_F(SilencesTest, ANewOneSaysWhatItMutes) {
+  auto view = test::example_view();
+  view.alerts =
+      std::vector{std::make_shared<const model::Alert>(alert::RouterScene::alert("FdHigh", "m1"))};
+  views.newest[0] = test::shared(std::move(view));
+  for (const auto& [matchers, rules_and_clusters] :
+       {std::pair(R"("cluster=prod")", R"([["FdHigh"],["prod"]])"),
+        {R"("severity=critical")", R"([[],["prod","test"]])"},
+        {R"("subject=m1")", R"([["FdHigh"],[]])"},
+        {R"("cluster=prod", "rule=HighLatency")", "[[],[]]"}}) {
+    const auto made = json::parse(create(matchers).body);
+    EXPECT_EQ(json::array({made["firing_rules"], made["mutes_quorum_loss_of"]}).dump(),
+              rules_and_clusters);
+  }
+}
+
 TEST_F(SilencesTest, AcceptsMatchersOfAlertmanager) {
   const auto made = create(R"({"name": "cluster", "value": "pr.*", "isRegex": true},
       {"name": "rule", "value": "QuorumLost", "isRegex": false, "isEqual": false}, "subject=s1")");
