@@ -78,6 +78,7 @@ struct AlertRow {
   std::string detail;
   std::string comment;                ///< of the acknowledgement
   std::vector<std::string> notified;  ///< names of channels
+  std::string not_notified{};         ///< why nobody was, as a sentence
   std::string acknowledged_by;        ///< empty: not acknowledged
   bool pending = false;
   bool is_folded = false;   ///< another alert leads its problem, or that has ended

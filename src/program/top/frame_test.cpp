@@ -296,6 +296,10 @@ TEST(TopFrame, SaysWhoWasNotified) {
   scene.cluster.alerts.front().notified = {"Slack", "PagerDuty"};
   EXPECT_THAT(frame(scene, {}, {80, 24})[2].text(),
               testing::StartsWith(" Not acknowledged. PagerDuty, Slack were notified."));
+  scene.cluster.alerts.front().notified.clear();
+  scene.cluster.alerts.front().not_notified = "Nobody was notified of it yet.";
+  EXPECT_THAT(frame(scene, {}, {80, 24})[2].text(),
+              testing::StartsWith(" Not acknowledged. Nobody was notified of it yet."));
 }
 
 TEST(TopFrame, SaysWhatIsWrongInOtherClusters) {

@@ -111,6 +111,7 @@ void add_alert_details(std::vector<Row>& rows, const AlertRow& alert, const Size
     std::ranges::replace(command, '\n', ' ');
     add(command, Style::kGood);
   }
+  if (!alert.not_notified.empty()) add(alert.not_notified, Style::kPlain);
   add(alert.acknowledged_by.empty() ? "not acknowledged"
                                     : "acknowledged by " + alert.acknowledged_by,
       Style::kLabel);

@@ -211,6 +211,7 @@ std::vector<AlertRow> alert_rows(const Pages& pages) {
         .detail = with_quotes(alert.detail),
         .comment = alert.acknowledgement.comment,
         .notified = alert.notified,
+        .not_notified = alert.not_notified,
         .pending = alert.state != "firing",
         .is_folded = !alert.folded_into.empty() || alert.problem_ended_at.has_value(),
         .is_planned = !alert.maintenance_id.empty(),
@@ -258,7 +259,8 @@ std::vector<EventRow> event_rows(const openapi::Events& events) {
 std::string handling_of(const openapi::IncidentStory& incident) {
   const auto& acknowledgement = incident.acknowledgement;
   const auto& by = acknowledgement.by;
-  if (by.empty()) return "Not acknowledged.";
+  const auto& unsent = incident.not_notified;
+  if (by.empty()) return unsent.empty() ? "Not acknowledged." : "Not acknowledged. " + unsent;
   const auto& comment = acknowledgement.comment;
   return by + " is working on it" + (comment.empty() ? "." : fmt::format(": “{}”", comment));
 }

@@ -178,7 +178,10 @@ void add_people(std::vector<Row>& rows, const ClusterData& cluster, std::size_t 
   for (const auto& alert : cluster.alerts) {
     if (alert.tone == Tone::kWarning || alert.tone == Tone::kCritical) firing.push_back(&alert);
   }
-  const auto text = people_text(firing);
+  auto text = people_text(firing);
+  const auto unsent = std::ranges::find_if(
+      cluster.alerts, [](const AlertRow& alert) { return !alert.not_notified.empty(); });
+  if (unsent != cluster.alerts.end()) text += (text.empty() ? "" : " ") + unsent->not_notified;
   if (!text.empty()) add_text(rows, width, text, Style::kPlain);
 }
 

@@ -1,4 +1,5 @@
 // Silences, and what they mute now.
+import { notNotifiedOf } from "../judge/severity";
 import { activeOn, silencedText } from "../judge/silence";
 import { useAlerts } from "./cluster";
 import { MINUTE, useNow, useResource } from "./page";
@@ -14,4 +15,9 @@ export function useSilenced(cluster: string, incident?: string): string | undefi
   const alerts = useAlerts(silences.length > 0 ? cluster : null).data?.alerts ?? [];
   const own = alerts.filter((alert) => incident === undefined || (alert.incident_id ?? alert.id) === incident);
   return silencedText(own, silences, useNow(MINUTE));
+}
+
+/** Why nobody was notified of an open incident. Undefined if someone was. */
+export function useNotNotified(cluster: string, incident: string): string | undefined {
+  return notNotifiedOf(useAlerts(cluster).data?.alerts.filter((alert) => alert.incident_id === incident) ?? []);
 }

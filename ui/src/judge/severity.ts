@@ -20,6 +20,11 @@ export function isStillPending(next: ClusterStatus["next"], alerts: readonly Ale
   return own.length > 0 && own.every((alert) => alert.state === "pending");
 }
 
+/** The monitor's sentence for the worst problem of which nobody was notified. */
+export const notNotifiedOf = (alerts: readonly Alert[]): string | undefined =>
+  alerts.filter((alert) => alert.not_notified).sort((a, b) => (a.rank ?? 0) - (b.rank ?? 0))[0]?.not_notified ??
+  undefined;
+
 /** Firing alerts that most pages do not show. */
 export const informationalOf = (alerts: readonly Alert[]): Alert[] =>
   alerts.filter((alert) => alert.state === "firing" && alert.severity === "info");

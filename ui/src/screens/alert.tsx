@@ -105,6 +105,7 @@ function Content({ story }: { story: AlertStory }) {
   const rule = useRules(alert.cluster).data?.rules.find((each) => each.name === alert.rule);
   const fresh = alerts?.find((each) => each.id === alert.id) ?? alert;
   const silenced = silencedText([{ ...alert, muted_by: story.muted_by }], useActiveSilences(alert.cluster), now);
+  const muted = silenced ? `${silenced}.` : (story.not_notified ?? (story.muted_by && `Muted: ${story.muted_by}`));
   const leader = alerts?.find((each) => each.id === fresh.folded_into);
   const subject = alert.subject && alert.subject !== alert.cluster ? ` · ${alert.subject}` : "";
   const begun = alert.firing_since ?? alert.pending_since;
@@ -142,7 +143,7 @@ function Content({ story }: { story: AlertStory }) {
               {story.acknowledgement.comment ? `: “${story.acknowledgement.comment}”` : ""}.
             </p>
           )}
-          {story.muted_by && <p>{silenced ? `${silenced}.` : `Not notified: ${story.muted_by}`}</p>}
+          {muted && <p>{muted}</p>}
         </div>
         <div className="push">
           {alert.state === "firing" && !ended && !story.acknowledgement && (

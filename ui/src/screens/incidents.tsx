@@ -13,7 +13,7 @@ import { Sign, toneOf } from "../components/sign";
 import { usePageTitle } from "../components/title";
 import { useIncidents } from "../data/incidents";
 import { MINUTE, useNow } from "../data/page";
-import { useSilenced } from "../data/silences";
+import { useNotNotified, useSilenced } from "../data/silences";
 import type { Incident } from "../data/types";
 import { wordsOf } from "../judge/headline";
 import { monthsOf, openGroupsOf } from "../judge/incident_list";
@@ -35,7 +35,8 @@ const idOf = (incident: Incident) => incident.id;
 
 function Silenced({ incident }: { incident: Incident }) {
   const silenced = useSilenced(incident.cluster, incident.id);
-  return silenced ? <span className="second"> {silenced}.</span> : null;
+  const text = [silenced && `${silenced}.`, useNotNotified(incident.cluster, incident.id)].filter(Boolean).join(" ");
+  return text ? <span className="second"> {text}</span> : null;
 }
 
 function Row({ incident, now }: { incident: Incident; now: number }) {

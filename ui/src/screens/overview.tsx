@@ -33,7 +33,7 @@ import { useSilenced } from "../data/silences";
 import type { ClusterStatus, Member, Peers } from "../data/types";
 import { NOTABLE } from "../judge/events";
 import { headlineOf, outOfDate, pageTitle } from "../judge/headline";
-import { isStillPending, seriousOf } from "../judge/severity";
+import { isStillPending, notNotifiedOf, seriousOf } from "../judge/severity";
 import { sentence } from "../text/sentence";
 import { parse, since } from "../text/time";
 import { LastHour } from "./last_hour";
@@ -135,6 +135,7 @@ function Content({ status }: { status: ClusterStatus }) {
   const silenced = useSilenced(cluster, status.incident_id ?? undefined);
   const handling = [incident && sentence(silenced), peopleText(serious)].filter(Boolean).join(" ");
   const people = isPending && serious.length > 0 ? STILL_PENDING : handling;
+  const note = [people || workText(status, now) || endedText(status, now), notNotifiedOf(listed)];
   const links = <Links {...{ peers, members, status }} />;
   return (
     <>
@@ -142,7 +143,7 @@ function Content({ status }: { status: ClusterStatus }) {
         headline={headline}
         at={status.timestamp}
         quorum={quorum}
-        note={areKnown ? people || workText(status, now) || endedText(status, now) : undefined}
+        note={areKnown ? note.filter(Boolean).join(" ") : undefined}
       >
         {alerts.problem ? <TryAgain /> : <AcknowledgeAll alerts={serious} />}
         {incident && (

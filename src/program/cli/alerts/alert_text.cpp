@@ -56,7 +56,10 @@ std::string alerts_text(const std::vector<HandledAlert>& alerts, WallTime now, D
     out += line + "\n";
     out += prose("    ", alert.problem_ended_at ? alert.headline.text : alert.summary, 4);
     if (acknowledged_by) out += fmt::format("    acknowledged by {}\n", *acknowledged_by);
-    if (silenced_by) out += fmt::format("    muted by silence {}\n", *silenced_by);
+    if (!alert.not_notified.empty())
+      out += prose("    ", alert.not_notified, 4);
+    else if (silenced_by)
+      out += fmt::format("    muted by silence {}\n", *silenced_by);
   }
   if (shown.size() < alerts.size()) out += "\nAdd --all to list every alert.\n";
   return out;
@@ -73,9 +76,10 @@ std::string story_text(const openapi::AlertStory& story, WallTime now, const Tim
   line("summary", alert.summary);
   line("detail", alert.detail);
   line("runbook", alert::runbook_reference(alert.runbook));
-  line("muted by", story.muted_by);
+  if (story.not_notified.empty()) line("muted by", story.muted_by);
   if (const auto& acknowledged = story.acknowledgement)
     line("acked", fmt::format("by {}, {}", acknowledged.by, relative_time(acknowledged.at, now)));
+  line("not sent", story.not_notified);
   std::multimap<openapi::Time, std::vector<std::string>> events;
   for (const auto& step : story.transitions)
     events.insert(

@@ -81,8 +81,9 @@ class IncidentPage {
     } else if (const auto notified = story_.notified_at) {
       line("Not acknowledged. Notified at {}: {}.", times_.of(*notified), notified_channels());
     } else {
-      line("Not acknowledged. No channel was notified.");
+      line("Not acknowledged.{}", story_.not_notified.empty() ? " No channel was notified." : "");
     }
+    out_ += prose("", story_.not_notified, 2);
   }
 
   void add_times() {

@@ -81,6 +81,16 @@ std::string status_windows_line(const openapi::CurrentMetricsWindows& windows) {
       *probes, *quantiles);
 }
 
+// For the worst problem of which nobody was notified.
+std::string not_notified_line(const openapi::Alerts& alerts) {
+  const openapi::ListedAlert* worst = nullptr;
+  for (const auto& alert : alerts.alerts) {
+    if (!alert.not_notified.empty() && (worst == nullptr || alert.rank < worst->rank))
+      worst = &alert;
+  }
+  return worst == nullptr ? std::string() : prose("  ", worst->not_notified, 4);
+}
+
 }  // namespace
 
 std::string verdicts_text(const std::vector<openapi::Verdict>& verdicts) {
@@ -128,7 +138,8 @@ std::string cause_and_next_step_text(const openapi::ClusterStatus& status, Detai
   return out + next_step_lines(status.next, detail);
 }
 
-std::string cluster_status_text(const openapi::ClusterStatus& status, WallTime now, Detail detail) {
+std::string cluster_status_text(const openapi::ClusterStatus& status, WallTime now, Detail detail,
+                                const openapi::Alerts& alerts) {
   const auto tone = model::parse_tone(status.headline.tone);
   auto out =
       fmt::format("{}: {}\n", status.cluster, coloured(headline_text(status.headline, now), tone));
@@ -136,7 +147,7 @@ std::string cluster_status_text(const openapi::ClusterStatus& status, WallTime n
     out += findings_text(status, now);
   else
     out += status_counts_line(status) + verdicts_text(status.verdicts);
-  return out + cause_and_next_step_text(status, detail);
+  return out + not_notified_line(alerts) + cause_and_next_step_text(status, detail);
 }
 
 std::string public_status_text(const openapi::ClusterStatus& status,

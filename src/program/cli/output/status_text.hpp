@@ -11,7 +11,8 @@
 namespace etcdmon::cli {
 
 /// Adds no judgement of its own.
-std::string cluster_status_text(const openapi::ClusterStatus& status, WallTime now, Detail detail);
+std::string cluster_status_text(const openapi::ClusterStatus& status, WallTime now, Detail detail,
+                                const openapi::Alerts& alerts = {});
 
 /// The parts of it that `check` prints too.
 std::string findings_text(const openapi::ClusterStatus& status, WallTime now);

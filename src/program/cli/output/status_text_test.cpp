@@ -126,5 +126,16 @@ TEST(RelativeTime, IsAnAgeOrTheTimeThatRemains) {
   EXPECT_EQ(relative_time(std::nullopt, now), "");
 }
 
+TEST(StatusText, NamesTheWorstProblemOfWhichNobodyWasNotified) {
+  const auto alerts = openapi::read<openapi::Alerts>(nlohmann::json::parse(R"({"alerts": [
+      {"rank": 2, "not_notified": "Nobody was notified of FdHigh yet."},
+      {"rank": 0, "not_notified": null},
+      {"rank": 1, "not_notified": "Nobody was notified of QuorumLost yet."}]})"));
+  for (const auto detail : {Detail::kBrief, Detail::kAll}) {
+    EXPECT_THAT(cluster_status_text({}, {}, detail, alerts),
+                testing::EndsWith("\n  Nobody was notified of QuorumLost yet.\n"));
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::cli

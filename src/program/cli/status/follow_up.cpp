@@ -71,6 +71,7 @@ bool has_answering_member(const model::ClusterView* view) {
 }  // namespace
 
 std::string follow_up_text(const FollowUp& follow_up) {
+  if (follow_up.command.empty()) return {};
   if (follow_up.command.find('\n') == std::string::npos)
     return fmt::format("{}: {}\n", follow_up.purpose, printable_line(follow_up.command));
   auto text = fmt::format("{}:\n", follow_up.purpose);
@@ -117,6 +118,8 @@ FollowUp choose_follow_up(std::span<const openapi::ClusterStatus> clusters,
     return {"What led to this",
             fmt::format("etcd-monitor explain --cluster={}{}", shell_word(worst->cluster), flags)};
   }
+  const auto is_notice = [](const openapi::Incident& each) { return each.severity == "info"; };
+  if (std::ranges::all_of(incidents, is_notice)) return {};
   return {"Earlier problems", "etcd-monitor incident list" + flags};
 }
 

@@ -14,7 +14,7 @@ namespace etcdmon::cli {
 /// A command that tells more than `status` did. It reaches the same monitor or cluster.
 struct FollowUp {
   std::string purpose;  ///< "For earlier problems"
-  std::string command;
+  std::string command;  ///< empty: there is nothing more to tell
 };
 std::string follow_up_text(const FollowUp& follow_up);
 

@@ -25,7 +25,6 @@ TEST(FollowUp, WithAMonitorIsForTheWorstCluster) {
     std::vector<openapi::Incident> incidents;
     std::string command;
   } table[] = {
-      {{good}, {}, "incident list"},
       {{good}, {incident("1", "a", "info"), incident("2", "other", "critical")}, "incident list"},
       {{good}, {incident("1", "a", "warning")}, "incident show 1"},
       {{cluster("a", "healthy", "warning")}, {}, "explain --cluster=a"},
@@ -41,6 +40,8 @@ TEST(FollowUp, WithAMonitorIsForTheWorstCluster) {
   for (const auto& [clusters, incidents, command] : table)
     EXPECT_EQ(choose_follow_up(clusters, incidents, " --x").command,
               "etcd-monitor " + command + " --x");
+  for (const auto& no_problems : {std::vector<openapi::Incident>(), {incident("1", "a", "info")}})
+    EXPECT_EQ(follow_up_text(choose_follow_up(std::vector{good}, no_problems, "")), "");
 }
 
 TEST(FollowUp, HasAnIdThatIsAsShortAsItIsUnique) {

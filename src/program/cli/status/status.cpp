@@ -94,8 +94,12 @@ Result<Exit> print_monitor_status(const MonitorClient& monitor,
   const auto flags = flags_to_reach_monitor(options.given);
   const auto detail = options.all.detail();
   for (const auto& status : all) {
-    fmt::print("{}", cluster_status_text(status, SystemClock{}.now().wall, detail));
+    if (&status != &all.front()) fmt::print("\n");
     const auto query = "?cluster=" + url_escape(status.cluster);
+    // The state is worth printing even without the alerts.
+    const auto alerts =
+        monitor.get<openapi::Alerts>("/api/v1/alerts" + query).value_or(openapi::Alerts());
+    fmt::print("{}", cluster_status_text(status, SystemClock{}.now().wall, detail, alerts));
     ETCDMON_TRY(const auto members,
                 monitor.get<openapi::Members>("/api/v1/cluster/members" + query));
     ETCDMON_TRY(const auto metrics,
@@ -103,15 +107,15 @@ Result<Exit> print_monitor_status(const MonitorClient& monitor,
     fmt::print("{}", member_load_text(members, metrics, detail));
     if (options.all) print_unchecked_certificates(members);
     if (options.all) print_firing_count(summaries, status.cluster, flags);
-    fmt::print("\n");
   }
-  if (options.all) fmt::print("Monitor: {}\n", monitor.shown_url());
+  auto footer = options.all ? fmt::format("Monitor: {}\n", monitor.shown_url()) : std::string();
   // The state is printed, so a failure here must not change the exit code. An abbreviated id is
   // looked up in the same list.
   const auto known = monitor.get<openapi::Incidents>("/api/v1/incidents?limit=1000")
                          .value_or(openapi::Incidents());
-  fmt::print("{}{}", monitor_problems_text(monitor),
-             follow_up_text(choose_follow_up(all, known.incidents, flags)));
+  footer += monitor_problems_text(monitor);
+  footer += follow_up_text(choose_follow_up(all, known.incidents, flags));
+  if (!footer.empty()) fmt::print("\n{}", footer);
   return code;
 }
 

@@ -8,6 +8,7 @@
 
 #include "alert/rules/about_monitor.hpp"
 #include "api/alerts/alert_routes.hpp"
+#include "api/alerts/notified.hpp"
 #include "api/detail/json_body.hpp"
 #include "api/http/cluster_parameter.hpp"
 #include "api/http/parameters.hpp"
@@ -62,32 +63,21 @@ std::string cluster_of_alert(const alert::NotificationRouter& alerts, std::strin
 class HandlingWriter {
  public:
   HandlingWriter(const AlertService& service, WallTime now)
-      : alerts_(service.notification_router()), channels_(service.channels()), now_(now) {}
+      : alerts_(service.notification_router()), notified_(service, now), now_(now) {}
 
-  void write(JsonWriter& out, const std::string& alert_id) const {
-    out.member_or_null("muted_by", alerts_.muted_by(alert_id, now_)).key("acknowledgement");
-    if (const auto* const acknowledgement = alerts_.acknowledgement_for(alert_id, now_))
+  void write(JsonWriter& out, const model::Alert& alert, const model::ClusterView* view) const {
+    out.member_or_null("muted_by", alerts_.muted_by(alert.id, now_)).key("acknowledgement");
+    if (const auto* const acknowledgement = alerts_.acknowledgement_for(alert.id, now_))
       write_acknowledgement(out, *acknowledgement);
     else
       out.null();
-    out.member("notified", notified(alert_id));
+    out.member("notified", notified_.channels(alert.id));
+    out.member_or_null("not_notified", notified_.why_nobody(alert, view));
   }
 
  private:
-  std::vector<std::string> notified(const std::string& alert_id) const {
-    std::vector<std::string> names;
-    for (const auto& [name, at] : alerts_.notified(alert_id)) {
-      const auto health = std::ranges::find(channels_, name, &notify::ChannelHealth::channel);
-      // A failing channel has not received what was sent after its last delivery.
-      const bool is_missing =
-          health != channels_.end() && health->failing_since && health->last_delivered < at;
-      if (!is_missing) names.push_back(name);
-    }
-    return names;
-  }
-
   const alert::NotificationRouter& alerts_;
-  std::vector<notify::ChannelHealth> channels_;
+  Notified notified_;
   WallTime now_;
 };
 
@@ -210,7 +200,7 @@ Task<Response> Alerting::list(const Request& request, const Caller& caller) cons
   for (const auto& one : most_severe_first(views, about_monitor)) {
     const auto add_handling = [&handling, &one](JsonWriter& json, const model::Alert& alert) {
       rest::write_entry(json, one.view, one.position);
-      handling.write(json, alert.id);
+      handling.write(json, alert, one.view);
     };
     rest::write_alert(out, *one.alert, one.view, add_handling);
     if (!slice.is_over()) continue;
@@ -286,7 +276,7 @@ Task<Response> Alerting::show_alert(const Request& request, const Caller& caller
   const auto view = views_.view(cluster);
   rest::write_alert(out, alert, view.get());
   const auto now = clock_.now();
-  HandlingWriter(service_, now.wall).write(out, id);
+  HandlingWriter(service_, now.wall).write(out, alert, view.get());
   const auto next = alerts.next_messages(id, now);
   rest::write_time(out, "next_reminder_at", next.reminder);
   rest::write_time(out, "next_escalation_at", next.escalation);

@@ -91,7 +91,7 @@ struct FakeAlertService final : AlertService {
     std::vector<store::Attempt> attempts{attempt};
     co_return attempts;
   }
-  std::vector<notify::ChannelHealth> channels() const override { return {{.channel = "slack"}}; }
+  std::vector<notify::ChannelHealth> channels() const override { return health; }
   Task<Result<notify::TestMessageResult>> send_test_message(std::string channel,
                                                             Deadline deadline) override {
     test_deadline = deadline;
@@ -135,6 +135,7 @@ struct FakeAlertService final : AlertService {
   alert::NotificationRouter alerts;
   std::vector<model::AlertEvent> past;  ///< replaces the default history
   std::vector<store::Attempt> sent;     ///< replaces the default attempts
+  std::vector<notify::ChannelHealth> health{{.channel = "slack"}};
   std::optional<Error> not_saved;
   Deadline test_deadline{};
   store::AlertHistoryQuery asked;

@@ -19,7 +19,7 @@ import { useSilenced } from "../../data/silences";
 import type { Alert, Headline, Incident, Rule } from "../../data/types";
 import { wordsOf } from "../../judge/headline";
 import { hasEnded, type OpenIncident, openIncidents, pendingOf } from "../../judge/incidents";
-import { informationalOf } from "../../judge/severity";
+import { informationalOf, notNotifiedOf } from "../../judge/severity";
 import { againstLimit } from "../../judge/values";
 import { currentCause, problemLength } from "../../text/incident";
 import { parse, secondsSince, since } from "../../text/time";
@@ -149,7 +149,7 @@ function Handling({ incident }: { incident: OpenIncident }) {
   const silenced = useSilenced(incident.alerts[0]?.cluster ?? "", incident.id);
   const working = known && `${known.by} is working on it${until === undefined ? "" : ` until ${since(until, now)}`}`;
   const muted = incident.alerts.every((alert) => alert.muted_by) && incident.alerts[0]?.muted_by;
-  const text = [working, silenced ?? (!known && muted)].filter(Boolean).join(". ");
+  const text = [working, silenced ?? notNotifiedOf(incident.alerts) ?? (!known && muted)].filter(Boolean).join(". ");
   return text ? <span>{text}</span> : null;
 }
 

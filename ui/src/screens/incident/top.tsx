@@ -31,9 +31,10 @@ function Share({ story }: Props) {
   );
 }
 
-function peopleText({ acknowledgement: known, notified, notified_at: at }: IncidentStory, now: number): string {
+function peopleText(story: IncidentStory, now: number): string {
+  const { acknowledgement: known, notified, notified_at: at } = story;
   if (known) return `${known.by} is working on it${known.comment ? `: “${known.comment}”` : "."}`;
-  if (notified.length === 0) return "Not acknowledged. No notification was sent.";
+  if (notified.length === 0) return `Not acknowledged.${story.not_notified ? "" : " No notification was sent."}`;
   const verb = notified.length === 1 ? "was" : "were";
   return `Not acknowledged. ${list(notified)} ${verb} notified at ${since(parse(at) ?? now, now)}.`;
 }
@@ -49,6 +50,7 @@ export function OpenTop({ story, isOver, silencing, onSilence }: OpenProps) {
   const { may } = useRights();
   const now = useNow(MINUTE);
   const silenced = useSilenced(story.cluster, story.id);
+  const note = [silenced && `${silenced}.`, peopleText(story, now), story.not_notified].filter(Boolean).join(" ");
   const started = parse(story.problem_began_at) ?? now;
   const firstSign = parse(story.began_at) ?? started;
   const firing = isOver ? [] : story.alerts.filter((alert) => alert.state === "firing");
@@ -56,7 +58,7 @@ export function OpenTop({ story, isOver, silencing, onSilence }: OpenProps) {
     <HeadlineSection
       headline={isOver ? { ...story.headline, tone: "ok" } : story.headline}
       quorum={quorumOf(useStatus(story.cluster).data)}
-      note={isOver ? undefined : `${silenced ? `${silenced}. ` : ""}${peopleText(story, now)}`}
+      note={isOver ? undefined : note}
     >
       <div className="buttons">
         {firing.length > 0 && !story.acknowledgement && (

@@ -1,0 +1,101 @@
+#include "api/alerts/notified.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "alert/maintenance/expected_alerts.hpp"
+#include "alert/routing/route_preview.hpp"
+
+namespace etcdmon::api {
+
+std::vector<std::string> Notified::channels(const std::string& alert_id) const {
+  std::vector<std::string> names;
+  for (const auto& [name, at] : alerts_.notified(alert_id)) {
+    const auto health = std::ranges::find(channels_, name, &notify::ChannelHealth::channel);
+    // A failing channel has not received what was sent after its last delivery.
+    const bool is_missing =
+        health != channels_.end() && health->failing_since && health->last_delivered < at;
+    if (!is_missing) names.push_back(name);
+  }
+  return names;
+}
+
+std::string Notified::why_nobody(const model::Alert& alert, const model::ClusterView* view) const {
+  if (!leads_present_problem(alert, view) || !channels(alert.id).empty()) return {};
+  const bool has_subject = !alert.subject.empty() && alert.subject != alert.cluster;
+  const auto nobody = fmt::format("Nobody was notified of {}{}", alert.rule,
+                                  has_subject ? " on " + alert.subject : "");
+  auto reason = mute_of(alert, view);
+  if (reason.empty()) reason = routing_obstacle(alert);
+  if (reason.empty()) reason = delivery_failure(alert);
+  if (!reason.empty()) return fmt::format("{}: {}.", nobody, reason);
+  return nobody + (alert.state == model::AlertState::kPending ? " yet: it is pending." : " yet.");
+}
+
+std::string Notified::why_nobody(std::span<const model::AlertPtr> alerts,
+                                 const model::ClusterView* view) const {
+  for (const auto& alert : alerts) {
+    if (auto sentence = why_nobody(*alert, view); !sentence.empty()) return sentence;
+  }
+  return {};
+}
+
+bool Notified::leads_present_problem(const model::Alert& alert,
+                                     const model::ClusterView* view) const {
+  if (alert.severity == model::Severity::kInfo || alert.resolved_at) return false;
+  const bool is_firing = alert.state == model::AlertState::kFiring;
+  if (view == nullptr) return is_firing;
+  const auto& conclusion = view->conclusion;
+  if (const auto found = conclusion.alerts->find(alert.id); found != conclusion.alerts->end()) {
+    const auto& entry = found->second;
+    if (entry.problem_ended_at || alerts_.find_firing(entry.leader) != nullptr) return false;
+  }
+  return is_firing || (conclusion.lead && conclusion.lead->rule == alert.rule);
+}
+
+std::string Notified::mute_of(const model::Alert& alert, const model::ClusterView* view) const {
+  // A maintenance works through silences, so it comes first.
+  if (view != nullptr && view->maintenance &&
+      alert::is_expected(*view->maintenance, alert.rule, alert.subject, now_))
+    return "the maintenance suppresses it";
+  auto routing = alerts_.routing_of(alert.id, now_);
+  // The router knows only the alerts that fire.
+  if (alert.state == model::AlertState::kPending) {
+    for (const auto& silence : alerts_.silences()) {
+      if (silence.active(now_) && promql::all_match(silence.matchers, *alert.labels))
+        routing.silenced_by.push_back(silence.id);
+    }
+  }
+  if (!routing.silenced_by.empty())
+    return fmt::format("it is muted by silence {}", routing.silenced_by.front());
+  const auto* const source =
+      routing.inhibited_by.empty() ? nullptr : alerts_.find_firing(routing.inhibited_by.front());
+  return source == nullptr ? std::string() : fmt::format("{} inhibits it", source->rule);
+}
+
+std::string Notified::routing_obstacle(const model::Alert& alert) const {
+  if (channels_.empty()) return "no channel is configured";
+  const auto routes = alert::preview_routes(alerts_.options(), *alert.labels, now_);
+  if (!alert::notified_by(routes).empty()) return {};
+  for (const auto& route : routes) {
+    if (!route.channels.empty())
+      return fmt::format("its route is muted now ({})", fmt::join(route.muted_by, ", "));
+  }
+  for (const auto& route : routes) {
+    if (!route.too_low_for.empty())
+      return fmt::format("it is below the min_severity of {}", fmt::join(route.too_low_for, ", "));
+  }
+  return "its route has no channel";
+}
+
+// Called if none of the channels to which it was sent has received it.
+std::string Notified::delivery_failure(const model::Alert& alert) const {
+  std::vector<std::string> names;
+  for (const auto& [name, at] : alerts_.notified(alert.id)) names.push_back(name);
+  return names.empty() ? std::string()
+                       : fmt::format("delivery to {} is failing", fmt::join(names, ", "));
+}
+
+}  // namespace etcdmon::api
