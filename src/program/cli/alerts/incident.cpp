@@ -29,22 +29,46 @@ struct AcceptLossOptions : NoteOptions {
   Switch yes{*this, "yes", "Do not ask for confirmation."};
 };
 
+// One for each open incident of which nobody was notified.
+std::string not_notified_lines(const MonitorClient& monitor,
+                               const std::vector<openapi::Incident>& incidents) {
+  const auto listed = monitor.get<openapi::Alerts>("/api/v1/alerts").value_or(openapi::Alerts());
+  std::string lines;
+  for (const auto& incident : incidents) {
+    const auto unsent = std::ranges::find_if(listed.alerts, [&incident](const auto& alert) {
+      return alert.incident_id == incident.id && !alert.not_notified.empty();
+    });
+    if (unsent != listed.alerts.end())
+      lines += fmt::format("{}: {}\n", incident.cluster, unsent->not_notified);
+  }
+  return lines.empty() ? lines : "\n" + lines;
+}
+
 Result<Exit> list_incidents(const MonitorClient& monitor, const IncidentListOptions& options) {
   ETCDMON_TRY(const auto path, with_filters(monitor, "/api/v1/incidents",
                                             {&options.cluster, &options.severity, &options.from,
                                              &options.to, &options.limit}));
   ETCDMON_TRY(const auto answer, monitor.get<openapi::Incidents>(path));
   std::vector<std::vector<std::string>> rows = {{"ID", "BEGAN", "ENDED", "CLUSTER", "INCIDENT"}};
+  std::string notices;
   for (const auto& each : answer.incidents) {
-    // The impact of a notice would be that of another problem.
     auto headline = each.headline;
-    if (each.severity == "info" && !each.ended_at) headline.impact.clear();
+    // As in the dashboard, a notice does not count as an open incident.
+    if (each.severity == "info" && !each.ended_at) {
+      headline.impact.clear();  // it would be that of another problem
+      notices += fmt::format("  {}  {}: {}\n", each.id, each.cluster, headline_text(headline));
+      continue;
+    }
     // The row is dated like its headline, and not from the first sign of the incident.
     rows.push_back({each.id,
                     relative_time(each.problem_began_at ? each.problem_began_at : each.began_at),
                     relative_time(each.ended_at), each.cluster, headline_text(headline)});
   }
-  return print_table(options, answer.document(), rows, "no matching incidents");
+  const auto exit = print_table(options, answer.document(), rows, "no matching incidents");
+  if (options.output.is_json()) return exit;
+  fmt::print("{}", not_notified_lines(monitor, answer.incidents));
+  if (!notices.empty()) fmt::print("\nInformational:\n{}", notices);
+  return exit;
 }
 
 Result<Exit> add_note(const MonitorClient& monitor, const NoteOptions& options) {

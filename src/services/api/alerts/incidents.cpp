@@ -14,6 +14,7 @@
 #include "alert/rules/about_monitor.hpp"
 #include "api/alerts/incident_json.hpp"
 #include "api/alerts/losses.hpp"
+#include "api/alerts/notified.hpp"
 #include "api/detail/json_body.hpp"
 #include "api/http/cluster_parameter.hpp"
 #include "api/past/past_reader.hpp"
@@ -285,6 +286,9 @@ Task<Response> Incidents::show(const Request& request, const Caller& caller, std
   rest::write_next(out, lead ? &*lead : nullptr,
                    incident->analysis && incident->analysis->cause.is_known());
   write_notified(out, *incident, logs->attempts, now);
+  out.member_or_null("not_notified", Notified(sources_.alerts, now)
+                                         .why_nobody(summaries.firing(*incident),
+                                                     sources_.views.view(incident->cluster).get()));
   const auto& analysis = incident->analysis;
   out.member_or_null("ended_by", analysis && incident->ended_at ? analysis->ended_by : "");
   const auto budget = incident->ended_at && analysis
