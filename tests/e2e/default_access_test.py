@@ -226,7 +226,7 @@ class FailuresKeepSecrets(MonitorCase):
         shown = {name: self.command("alerts", "test", name) for name in channels}
         for name in set(channels) - {"email"}:
             self.assertIn("<secret>", shown[name], name)
-        self.wait("the failed push", lambda: "cannot push metrics" in self.monitor_log())
+        self.wait("the failed push", lambda: re.search("cannot push metrics.*<secret>", self.monitor_log()))
         shown["doctor"] = self.command("doctor")
         for store in ("postgres", "redis", "bucket", "heartbeat"):
             self.assertRegex(shown["doctor"], rf"(?mi)^ *failed +{store} ")

@@ -45,7 +45,7 @@ class Receiver:
                 data = self.rfile.read(length)
                 if len(data) < length:
                     raise ConnectionError("the body is incomplete")
-                request = Request(time.monotonic(), self.path, data.decode())
+                request = Request(time.monotonic(), self.path, data.decode(errors="surrogateescape"))
                 requests.append(request)
                 status, body = answer(request)
                 self.send_response(status)

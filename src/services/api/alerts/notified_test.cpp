@@ -52,7 +52,7 @@ TEST(Notified, SaysWhyNobodyWas) {
        },
        ": it is below the min_severity of slack."},
       {[](NotifiedScene& s) {
-         s.routing.mute_times.emplace_back().name = "always";
+         s.routing.mute_times = {{.name = "always", .intervals = {alert::TimeInterval()}}};
          s.routing.root.mute_times = {"always"};
        },
        ": its route is muted now (always)."},
