@@ -28,6 +28,8 @@ std::string Notified::why_nobody(const model::Alert& alert, const model::Cluster
   const auto nobody = fmt::format("Nobody was notified of {}{}", alert.rule,
                                   has_subject ? " on " + alert.subject : "");
   auto reason = mute_of(alert, view);
+  // This holds for every alert, so it names none.
+  if (reason.empty() && channels_.empty()) return "Nobody was notified: no channels configured.";
   if (reason.empty()) reason = routing_obstacle(alert);
   if (reason.empty()) reason = delivery_failure(alert);
   if (!reason.empty()) return fmt::format("{}: {}.", nobody, reason);
@@ -76,7 +78,6 @@ std::string Notified::mute_of(const model::Alert& alert, const model::ClusterVie
 }
 
 std::string Notified::routing_obstacle(const model::Alert& alert) const {
-  if (channels_.empty()) return "no channel is configured";
   const auto routes = alert::preview_routes(alerts_.options(), *alert.labels, now_);
   if (!alert::notified_by(routes).empty()) return {};
   for (const auto& route : routes) {

@@ -41,11 +41,6 @@ void make_pending_lead(NotifiedScene& scene) {
 TEST(Notified, SaysWhyNobodyWas) {
   const std::pair<std::function<void(NotifiedScene&)>, std::string> table[] = {
       {[](NotifiedScene& s) { s.silence = "cluster=prod"; }, ": it is muted by silence 5f."},
-      {[](NotifiedScene& s) {
-         s.routing.root.channels.clear();
-         s.channels.clear();
-       },
-       ": no channel is configured."},
       {[](NotifiedScene& s) { s.routing.root.channels.clear(); }, ": its route has no channel."},
       {[](NotifiedScene& s) {
          s.routing.channels["slack"].min_severity = model::Severity::kCritical;
@@ -76,6 +71,8 @@ TEST(Notified, SaysWhyNobodyWas) {
     prepare(scene);
     EXPECT_EQ(scene.why_nobody(), "Nobody was notified of FsyncSlow on m1" + end);
   }
+  NotifiedScene without_channels{.routing = {}, .channels = {}};
+  EXPECT_EQ(without_channels.why_nobody(), "Nobody was notified: no channels configured.");
 }
 
 TEST(Notified, SaysNothingOfAlertsThatWereSentOrDoNotLeadAProblem) {
