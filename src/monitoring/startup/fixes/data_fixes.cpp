@@ -80,12 +80,10 @@ class JoinPlan {
     // It has to reach the new member, and only the user's endpoints have a container's published
     // port.
     const auto* const reached = subject.run_by().name == "docker" ? nullptr : &keeper_;
-    steps_.push_back(
-        declare(Action::kChangeMembers, subject,
-                {.text = fmt::format("Wait until {} has caught up, and make it a voter. "
-                                     "Ignore what this command says about starting it.",
-                                     subject.name()),
-                 .command = situation_.own_command(add_command(subject), reached)}));
+    steps_.push_back(declare(
+        Action::kChangeMembers, subject,
+        {.text = fmt::format("Wait until {} has caught up, and make it a voter.", subject.name()),
+         .command = situation_.own_command(add_command(subject), reached)}));
   }
 
   // A pod restarts at any moment. With the new settings and no entry in the member list, it fails
