@@ -2,6 +2,7 @@
 """The scripts of src/operations/distribution/inspect on stopped installations. restore_plan_test.py and tests/hosts have running ones."""
 
 import os
+import re
 import subprocess
 import tempfile
 import unittest
@@ -56,7 +57,7 @@ class Inspection(unittest.TestCase):
             root = Path(scratch).resolve()
 
             def here(text):
-                return text.replace("@", str(root))
+                return re.sub("@(?!sha256)", str(root), text)
             for name, text in files.items():
                 (root / name).parent.mkdir(parents=True, exist_ok=True)
                 (root / name).write_text(here(text))
@@ -147,6 +148,25 @@ class Inspection(unittest.TestCase):
         self.check("static_pod", {"data": "from backup", "wal": "ssd/wal"}, {"stopped/etcd.yaml": MANIFEST})
         self.check("static_pod", "/slow/wal is not on a persistent volume", {"manifests/etcd.yaml": MANIFEST.replace("/fast/wal", "/slow/wal")})
         self.check("static_pod", "no etcd static pod", {})
+
+    def test_the_release_of_a_static_pod(self):
+        accepted = {"data": "from backup", "wal": "ssd/wal"}
+        for expected, image in (("this host has etcd 3.6.4-0", "registry.k8s.io/etcd:3.6.4-0"), ("has etcd v3.5.9", '"mirror:5000/etcd:v3.5.9@sha256:ab"'),
+                                (accepted, "etcd:3.7.0"), (accepted, "etcd:3.10.1"), (accepted, "mirror:5000/etcd@sha256:ab")):
+            manifest = MANIFEST.replace("    name: etcd\n", f"    image: {image}\n    name: etcd\n")
+            self.check("static_pod", expected, {"manifests/etcd.yaml": manifest}, arguments=["@/etcd", "no", "@", "3.7"])
+
+    def test_hosts_of_a_rehearsal(self):
+        listens = "ETCD_LISTEN_CLIENT_URLS=http://0.0.0.0:2379\nETCD_LISTEN_PEER_URLS=http://0.0.0.0:2380\n"
+        data = member("etcd/default")
+        for expected, files in (
+                ({"data": "etcd/default"}, {"defaults": listens}),
+                ("pass the right URL in --rehearse", {"defaults": "ETCD_LISTEN_CLIENT_URLS=http://localhost:2379,https://0.0.0.0:2379"}),
+                ("in --initial-cluster", {"defaults": listens.replace("2380", "7001")}),
+                ("name http://192.0.2.200:2380", {"defaults": listens + "ETCD_INITIAL_CLUSTER=a=http://x:2380,b=http://192.0.2.200:2380"}),
+                ("is a copy of a member", data | {"defaults": listens, "etcd/default/member/snap/db": '"peerURLs":["http://192.0.2.200:2380"]'}),
+                ("Run the clean-up.sh", data | {"defaults": listens, "etcd/default/member/restored-by": "rehearsal-20270101T000000Z"})):
+            self.check("test_host", expected, files, DEBIAN, arguments=["@/etcd", "no", "etcd", "", "http://t1:2379", "http://t1:2380", "http://192.0.2.200:2380"])
 
     def test_containers(self):
         for expected, files, settings in (

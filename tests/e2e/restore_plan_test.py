@@ -12,7 +12,7 @@ import tempfile
 import time
 import unittest
 from pathlib import Path
-from typing import Any, Dict, List, Optional, Tuple
+from typing import Any, Callable, Dict, List, Optional, Tuple
 
 if os.environ.get("IN_NAMESPACE") != "yes":
     os.environ["IN_NAMESPACE"] = "yes"
@@ -274,6 +274,34 @@ class PlanCase(MonitorCase):
     def restores(self) -> List[str]:
         return [each["text"] for each in self.page("events?type=cluster_restored", "events")]
 
+    def add_test_hosts(self, *numbers: int) -> List[Host]:
+        """With etcd installed. All hosts share one network, so each is told which address is its own."""
+        for name, text in (("ip", '[ "$*" = "-o address" ] || exec "$(PATH=${PATH#*:} type -P ip)" "$@"\n[ -z "$HOST" ] || echo "1: lo inet $(basename "$(readlink -f "$HOST")")/24"'),
+                           ("hostname", ":")):
+            (self.folder / "bin" / name).write_text(f"#!/bin/bash\n{text}\n")
+            (self.folder / "bin" / name).chmod(0o755)
+        hosts = [Host(self, number) for number in numbers]
+        for each in hosts:
+            each.peer = each.client
+        for each in hosts:
+            each.install(hosts, "new")
+        return hosts
+
+    def count_packets_to(self, hosts: List[Host]) -> Callable[[], int]:
+        """Without those of connections that are open already."""
+        addresses = ", ".join(address for each in hosts for address in (each.client, each.peer))
+        subprocess.run(["nft", "-f", "-"], check=True, text=True, input=f"""table ip watch {{
+            counter real {{ }}
+            chain sent {{
+                type filter hook output priority 0
+                ip daddr {{ {addresses} }} tcp flags & syn == syn counter name real
+                ip daddr {{ {addresses} }} meta l4proto != tcp counter name real
+            }}
+        }}
+        """)
+        self.addCleanup(subprocess.run, ["nft", "delete", "table", "ip", "watch"], check=True)
+        return lambda: int(re.findall(r"packets (\d+)", self.execute(["nft", "list", "counter", "ip", "watch", "real"]))[0])
+
     def lose_disks(self) -> None:
         for each in self.members:
             each.run("systemctl stop etcd; rm -rf /var/lib/etcd")
@@ -474,16 +502,85 @@ class Scripts(PlanCase):
         self.ctl("put", "a", "old")
         self.backup("now", "--no-verify")
         self.ctl("put", "a", "new")
-        test = Host(self, 4)
-        test.peer = test.client
-        test.install([test], "new")
-        self.config.unlink()
+        real, [test] = self.members[0], self.add_test_hosts(4)
         (self.folder / "bucket.yaml").write_text(json.dumps({"backup": {"s3": place}}))
-        commands = re.sub(r"--initial-cluster=\S+", f"--initial-cluster=m4={test.peer_url()} --run-with='env ssh'", self.documented("Rehearse a restore"))
+        commands = re.sub(r"--rehearse=\S+", f"--rehearse={test.client}", self.documented("Rehearse a restore"))
+        packets = self.count_packets_to([real])
+
         output = self.execute(["bash", "-c", f"echo y | ({commands})"])
-        self.assertNotIn("disable", output.partition("== Stop etcd")[2])
-        self.members.append(test)
-        self.assertEqual(self.values("a"), ["new", "old"])
+        self.assertRegex(output, r"(?s)The rehearsal succeeded.*Restored: +1 key at revision 2\n.*Data loss: +at most.*prepare \d+ s, switch \d+ s, verify \d+ s")
+        self.assertNotRegex(output, "clients|disable|prod is restored")
+        self.members = [test]
+        self.assertEqual(self.values("a"), ["old"])
+        self.execute(["bash", "-c", f"cd {self.folder}; {output.splitlines()[-1]} --yes"])
+        self.assertEqual(test.run("find /var/lib /var/tmp ! -type d; ls /var/lib/etcd"), "")
+
+        # The form that earlier guides have taught.
+        self.environment["AGE_KEY_FILE"] = key
+        self.execute(["etcd-monitor", "backup", "restore-plan", f"--config={self.folder}/bucket.yaml", "--at=latest", f"--scripts={self.folder}/old form",
+                      f"--initial-cluster=m4={test.peer_url()}"])
+        self.finish(f"{self.folder}/old form/restore.sh")
+        self.assertNotRegex(self.output.partition("== Stop etcd")[2], "clients first|disable")
+        self.assertEqual((self.values("a"), packets()), (["old"], 0))
+        self.members = [real]
+        self.assertEqual(self.values("a"), ["new"])
+        self.assertGreater(packets(), 0, "the counter works")
+
+    def test_a_rehearsal_refuses_the_real_cluster(self) -> None:
+        self.members = self.members[:1]
+        self.start_with_backup()
+        real, [test] = self.members[0], self.add_test_hosts(4)
+        packets = self.count_packets_to([real])
+        self.assertIn("is a host of the real cluster", self.failure_of(self.backup_command("restore-plan", f"--rehearse={real.peer}", f"--scripts={self.folder}/no")))
+        (self.hosts / "10.1.0.9").symlink_to(real.folder)
+        test.install([test], "new", f"--advertise-client-urls={real.client_url()}")
+        before = real.run("ls -R /var/lib /var/tmp")
+        for host, says in (("10.1.0.9", "belongs to the real cluster"), (test.client, f"name {real.client_url()}")):
+            scripts = self.scripts(f"--rehearse={host}")
+            self.assertIn(says, self.failure_of([scripts["restore"], "--yes"]))
+            self.finish(scripts["rollback"])
+        self.assertEqual((real.run("ls -R /var/lib /var/tmp"), packets(), self.values("a")), (before, 0, ["new"]))
+
+    def test_old_scripts_notice_what_has_changed(self) -> None:
+        self.members = self.members[:1]
+        self.start_with_backup()
+        member = self.members[0]
+        while_working = self.scripts()
+        member.run("systemctl stop etcd")
+        while_down = self.scripts()
+        member.run("systemctl start --no-block etcd")
+        self.await_health()
+        self.assertEqual(self.run_script(while_down["restore"]), 2, self.output)
+        self.assertRegex(self.output, r"\n\nprod is working, although the plan found it down")
+        answered = subprocess.run([while_down["restore"]], input=b"y\n", capture_output=True, env=self.environment)
+        self.assertEqual((answered.returncode, self.values("a")), (2, ["new"]))
+        self.execute(["bash", "-c", 'echo prod | "$0"', while_down["restore"]])
+        self.assertEqual(self.values("a"), ["old"])
+        self.assertIn("is not the one of this plan", self.failure_of([while_working["restore"], "--yes"]))
+
+        later, unused = self.scripts(self.saved), self.scripts(self.saved)
+        self.ctl("member", "add", "m2", "--learner", "--peer-urls=http://10.2.0.2:2380")
+        for script in (unused["restore"], while_down["rollback"]):
+            self.assertIn("would leave out http://10.2.0.2:2380", self.failure_of([script, "--yes"]))
+        listed = json.loads(self.ctl("member", "list", "-w", "json"))["members"]
+        self.ctl("member", "remove", next(format(each["ID"], "x") for each in listed if each.get("isLearner")))
+        self.finish(later["restore"])
+        self.assertIn("is not the one of this plan", self.failure_of([while_down["rollback"], "--yes"]))
+        member.run("systemctl stop etcd")
+        self.assertIn("Roll back the later restore first", self.failure_of([while_down["rollback"], "--yes"]))
+        self.finish(later["rollback"])
+        self.finish(while_down["rollback"])
+        self.assertEqual(self.values("a"), ["new"])
+
+    def test_etcd_keeps_running_if_it_cannot_read_the_backup(self) -> None:
+        self.members = self.members[:1]
+        self.start_with_backup()
+        snapshot = (self.folder / "backups/prod" / self.saved).read_bytes()
+        newer = self.folder / "newer.db"
+        # Without its checksum, it is the database of a member.
+        newer.write_bytes(re.sub(rb"clusterVersion3\.\d\.0", b"clusterVersion3.9.0", snapshot[:-32]))
+        self.assertIn(f"is from etcd 3.9, but this host has etcd {self.version.name}", self.failure_of([self.scripts(str(newer))["restore"], "--yes"]))
+        self.assertEqual(self.values("a"), ["new"])
 
     def test_a_backup_has_older_passwords(self) -> None:
         self.members = self.members[:1]
@@ -795,6 +892,41 @@ class EverythingIsLostNightly(SecuredCase):
         self.assertGreater(restored, acknowledged - 10)
 
 
+class RehearsalNightly(SecuredCase):
+    def test_test_hosts_with_and_without_tls(self) -> None:
+        """With the monitor's own configuration. The plain hosts have data and a separate WAL, which the clean-up brings back."""
+        self.members = self.members[:1]
+        real, tested = self.members[0], self.add_test_hosts(4, 5)
+        _, flags = self.start_secured([real, *tested])
+        self.backup("now", "--no-verify")
+        packets = self.count_packets_to([real])
+        login = self.login
+
+        self.members = tested
+        for each in tested:
+            each.install(tested, "new", *flags)
+        self.assertIn("pass the right URL in --rehearse", self.failure_of([self.scripts("--rehearse=10.1.0.4,10.1.0.5")["restore"], "--yes"]))
+        scripts = self.scripts("--rehearse=https://10.1.0.4,https://10.1.0.5")
+        self.finish(scripts["restore"])
+        self.assertEqual(self.values("a"), ["1"] * 2)
+        self.assertIn("Run the clean-up.sh", self.failure_of([self.scripts("--rehearse=https://10.1.0.4")["restore"], "--yes"]))
+        self.finish(scripts["rollback"])
+
+        self.scheme, self.login = "http", []
+        self.start("--wal-dir=/var/lib/etcd/log")
+        self.ctl("put", "a", "own")
+        scripts = self.scripts("--rehearse=10.1.0.4,10.1.0.5")
+        self.finish(scripts["restore"])
+        self.login = login[-1:]
+        self.assertEqual(self.values("a"), ["1"] * 2)
+        self.finish(scripts["rollback"])
+        self.login = []
+        self.await_health()
+        self.assertEqual(self.values("a"), ["own"] * 2)
+        self.assertEqual([each.run("ls /var/lib/etcd").split() for each in self.members], [["log", "member"]] * 2)
+        self.assertEqual(packets(), 0)
+
+
 class Secured(SecuredCase):
     def test_a_cluster_with_tls_and_authentication_that_lost_its_disks(self) -> None:
         tls = self.folder / "tls"
@@ -938,7 +1070,7 @@ def load_tests(loader: unittest.TestLoader, _: Any, __: Any) -> unittest.TestSui
     for version in etcds.versions()[-1 if SELECTION == "--newest" else 0:]:
         cases: List[type] = [ScriptsNightly] if SELECTION == "--nightly" else [Plain, Scripts, Secured, Kubernetes]
         if SELECTION == "--nightly" and version.name == etcds.versions()[-1].name:
-            cases += [InterruptionsNightly, PointInTimeNightly, EverythingIsLostNightly]
+            cases += [InterruptionsNightly, RehearsalNightly, PointInTimeNightly, EverythingIsLostNightly]
         for case in cases:
             name = f"{case.__name__}Etcd{version.minor.replace('.', '_')}"
             suite.addTests(loader.loadTestsFromTestCase(type(name, (case,), {"version": version})))

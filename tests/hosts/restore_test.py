@@ -6,10 +6,11 @@ It needs root and the programs of scripts/get-hosts.sh. The monitor is not told 
 
 import json
 import os
+import re
 import sys
 import unittest
 
-from host import Host
+from host import HERE, Host
 
 PROGRAM = None
 BACKED_UP = {"/changed": "old", "/deleted": "old"}
@@ -71,14 +72,14 @@ class Systemd(RestoreCase):
         self.operator = self.boot("operator", etcd, PROGRAM)
         self.operator.run("ip link add lan up type bridge; ip address add 192.0.2.100/24 dev lan")
         self.operator.write(".ssh/config", "User admin\nStrictHostKeyChecking accept-new\nLogLevel ERROR\n")
-        key = self.operator.run("ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519; cat .ssh/id_ed25519.pub")
+        self.key = self.operator.run("ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519; cat .ssh/id_ed25519.pub")
         self.members = [self.boot(name, etcd) for name in self.ADDRESSES]
         self.endpoints = [f"http://{address}:2379" for address in self.ADDRESSES.values()]
         cluster = ",".join(f"{name}=http://{address}:2380" for name, address in self.ADDRESSES.items())
         for member in self.members:
             address = self.ADDRESSES[member.name]
             self.operator.connect(member, "lan", f"{address}/24")
-            member.write("~admin/.ssh/authorized_keys", key)
+            member.write("~admin/.ssh/authorized_keys", self.key)
             member.write("/etc/default/etcd", f"""
 ETCD_LISTEN_CLIENT_URLS="http://{address}:2379"
 ETCD_ADVERTISE_CLIENT_URLS="http://{address}:2379"
@@ -117,6 +118,31 @@ ETCD_INITIAL_CLUSTER="{cluster}"
         self.start()
         self.on_members("systemctl stop etcd; rm -r /var/lib/etcd/default")
         self.restore()
+
+    def test_rehearsal_of_the_guide(self):
+        self.start()
+        guide = (HERE.parents[1] / "docs/guide/recovery.md").read_text()
+        settings = re.search(r"(?s)```ini\n(.*?)```", guide)[1]
+        tested = {"test1": "192.0.2.11", "test2": "192.0.2.12"}
+        names = "".join(f"{address} {name}\n" for name, address in tested.items()) + "192.0.2.1 alias\n"
+        hosts = [self.boot(name, "3.5") for name in tested]
+        for host in hosts:
+            self.operator.connect(host, "lan", f"{tested[host.name]}/24")
+            host.write("~admin/.ssh/authorized_keys", self.key)
+            # Debian's package starts etcd with its default settings.
+            host.run("systemctl start etcd")
+            host.write("/etc/default/etcd", settings.replace("test1", host.name))
+        for host in (self.operator, *hosts):
+            host.run("cat >>/etc/hosts", names)
+        plan = "etcd-monitor backup restore-plan --config=config.yaml --at=latest"
+        with self.assertRaisesRegex(AssertionError, "alias has an address of the real cluster"):
+            self.type(f"{plan} --rehearse=alias --scripts=refused; refused/rehearse.sh --yes")
+        self.type(f"{plan} --rehearse=test1,test2; echo y | rehearsal/rehearse.sh")
+        self.assertEqual(self.operator.run("etcdctl --endpoints=test2:2379 get /deleted --print-value-only"), "old\n")
+        self.type("rehearsal/clean-up.sh --yes")
+        for host in hosts:
+            host.run("! grep -rF /deleted /var/lib /var/tmp")
+        self.expect_keys(LATEST)
 
 
 class Machine(RestoreCase):

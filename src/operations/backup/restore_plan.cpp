@@ -74,6 +74,8 @@ std::optional<bool> is_main_etcd(const BackupRecord& backup) {
 Result<const Distribution*> choose_distribution(const BackupRecord& backup,
                                                 const RestorePlanOptions& options,
                                                 std::vector<std::string>& notes) {
+  // Other procedures also start the control plane, which would act on the real nodes.
+  if (options.rehearsal) return find_distribution("systemd");
   auto wanted = options.distribution;
   const auto& members = options.members.empty() ? backup.members : options.members;
   if (wanted.empty() && !members.empty() && !members.front().peer_urls.empty())
@@ -129,6 +131,20 @@ void compare_releases(const std::string& of_backup, const std::string& of_hosts,
                   "able to read it. "
                   "Install etcd {0} on them first.",
                   model::minor_release(of_backup), model::minor_release(of_hosts)));
+}
+
+// Since 3.6, the database records its format, and etcd refuses a newer one. 3.4 starts on a
+// snapshot of 3.5. During an upgrade, the data still has the format of the older members.
+std::string needed_release(const BackupRecord& backup) {
+  const auto& version =
+      backup.cluster_version.empty() ? backup.etcd_version : backup.cluster_version;
+  return is_before(version, 6) ? std::string() : model::minor_release(version);
+}
+
+// The monitor takes only restore_token() for a restore of the cluster that it watches.
+std::string token_of(const RestorePlanOptions& options) {
+  const auto token = model::restore_token(options.now);
+  return options.rehearsal ? "rehearsal" + token.substr(token.find('-')) : token;
 }
 
 Error needs_snapshot(const Distribution& distribution) {
@@ -264,6 +280,8 @@ class RestoredMembers {
     std::ranges::sort(left_out_, {}, &MemberEntry::name);
   }
 
+  bool leaves_out_any() const { return !left_out_.empty(); }
+
   // Names the voters that keep their old data, and the risk. Empty: there are none.
   std::string about_left_out() const {
     if (left_out_.empty()) return {};
@@ -273,7 +291,8 @@ class RestoredMembers {
     if (leaves_out_all()) {
       return fmt::format(
           "This restore creates a second cluster, and does not change {}. If this is a rehearsal, "
-          "leave etcd running there. Otherwise clients must not reach both clusters.",
+          "leave etcd running there, and prefer --rehearse. Otherwise clients must not reach both "
+          "clusters.",
           model::join_names(names));
     }
     return fmt::format("This restore leaves out {}. If etcd runs there with the old data, {}.",
@@ -335,11 +354,40 @@ class RestoredMembers {
   std::vector<MemberEntry> left_out_;
 };
 
+// A loopback URL of a member may lead to another etcd, so the configured endpoints replace it.
+std::vector<std::string> endpoints_of_target(std::vector<std::string> urls,
+                                             const std::vector<std::string>& configured) {
+  if (!configured.empty()) std::erase_if(urls, etcd::is_local_address);
+  for (const auto& url : configured) {
+    const auto is_same = [&url](const std::string& own) { return etcd::same_authority(own, url); };
+    if (std::ranges::none_of(urls, is_same)) urls.push_back(url);
+  }
+  return urls;
+}
+
+// The settings for TLS are those of the real cluster, which the test hosts may lack.
+Result<void> use_test_hosts(const BackupRecord& backup, const RestorePlanOptions& options,
+                            PlanFacts& facts, RestorePlan& plan) {
+  if (auto separate = options.rehearsal->require_separate(facts.voters); !separate) return separate;
+  std::vector<std::string> urls;
+  for (const auto& member : facts.voters) urls.push_back(member.client_urls.front());
+  auto access = options.check;
+  if (std::ranges::none_of(urls, [](const auto& url) { return url.starts_with("https://"); }))
+    access.tls = {};
+  facts.check_flags = check_flags(access, urls);
+  require_access(backup, access, urls, facts, plan);
+  facts.lacks_tls = false;
+  facts.is_data_dir_set = false;
+  facts.spares_old_hosts = plan.spares_old_hosts = true;
+  if (!access.config_flags.empty()) facts.new_endpoints = fmt::format("{}", fmt::join(urls, ","));
+  plan.rehearsal = options.rehearsal;
+  return {};
+}
+
 void compare_members(const BackupRecord& backup, const RestorePlanOptions& options,
                      const Distribution& distribution, PlanFacts& facts, RestorePlan& plan) {
-  const RestoredMembers members(
-      without_shared_urls(options.old_members.empty() ? backup.members : options.old_members),
-      facts.voters);
+  const auto& old = options.old_members.empty() ? backup.members : options.old_members;
+  const RestoredMembers members(without_shared_urls(old), facts.voters);
   // The names of services resolve only inside their containers, so the user's ports are kept.
   const bool is_published = distribution.name == "docker" && !options.endpoints.empty();
   auto urls = is_published ? options.endpoints : members.client_urls();
@@ -352,7 +400,17 @@ void compare_members(const BackupRecord& backup, const RestorePlanOptions& optio
   }
   facts.check_flags = check_flags(options.check, urls);
   require_access(backup, options.check, urls, facts, plan);
-  plan.spares_old_hosts = members.leaves_out_all();
+  facts.spares_old_hosts = plan.spares_old_hosts = members.leaves_out_all();
+  plan.target = {.check_flags = facts.check_flags,
+                 .endpoints = members.leaves_out_any()
+                                  ? urls
+                                  : endpoints_of_target(urls, options.check.endpoints),
+                 .before = {{.peer_urls = peer_urls_of(old)}},
+                 .restored = {.id = expected_after_prepare(facts).cluster_id,
+                              .revision = facts.revision,
+                              .peer_urls = peer_urls_of(facts.voters)},
+                 .backup_revision = facts.revision,
+                 .needed_release = facts.run_by->containers != nullptr ? facts.needed_release : ""};
   if (auto warning = members.about_left_out(); !warning.empty()) {
     plan.warnings.push_back(std::move(warning));
     plan.precaution = fmt::format(
@@ -361,8 +419,14 @@ void compare_members(const BackupRecord& backup, const RestorePlanOptions& optio
                               : "Keep etcd stopped on the hosts that are left out.",
         distribution.keep_stopped);
   }
-  const auto endpoints = members.replace_endpoints(options.check.endpoints);
-  if (!options.check.endpoints.empty() && endpoints != options.check.endpoints) {
+  // A load balancer among the configured endpoints leads to the old cluster.
+  const auto endpoints = plan.spares_old_hosts && facts.run_by->containers == nullptr
+                             ? urls
+                             : members.replace_endpoints(options.check.endpoints);
+  // A file with `discovery_srv` has no endpoints.
+  const bool is_configured = !options.check.endpoints.empty() ||
+                             (plan.spares_old_hosts && !options.check.config_flags.empty());
+  if (is_configured && endpoints != options.check.endpoints) {
     facts.new_endpoints = fmt::format("{}", fmt::join(endpoints, ","));
     plan.warnings.push_back(fmt::format(
         "The restored cluster is expected at {}. {}, update clusters[].endpoints and "
@@ -371,6 +435,36 @@ void compare_members(const BackupRecord& backup, const RestorePlanOptions& optio
   }
   plan.notes.insert(plan.notes.end(), plan.warnings.begin(), plan.warnings.end());
   if (!plan.precaution.empty()) plan.notes.push_back(plan.precaution);
+}
+
+PlanFacts facts_of(const BackupRecord& backup, const RestorePlanOptions& options,
+                   const Distribution& distribution) {
+  const auto newest_entry = backup.newest_entry.value_or(backup.revision);
+  const auto last_revision = std::max(options.last_revision, backup.revision);
+  const auto safe_bump =
+      static_cast<std::uint64_t>(safe_revision(last_revision, options.now) - newest_entry);
+  return {.backup = backup.name,
+          .taken_at = backup.taken_at,
+          .snapshot = options.snapshot,
+          .download = private_download(options.download),
+          .sha256 = backup.sha256,
+          .bytes = backup.bytes,
+          .has_checksum = options.has_checksum,
+          .data_dir = options.data_dir,
+          .is_data_dir_set = options.is_data_dir_set,
+          .etcd_version = options.etcd_version.empty() ? backup.etcd_version : options.etcd_version,
+          .needed_release = needed_release(backup),
+          .rehearsal = options.rehearsal ? &*options.rehearsal : nullptr,
+          .is_kubernetes = backup.has_kubernetes_keys,
+          .is_main_etcd = is_main_etcd(backup),
+          .revision = backup.revision,
+          .newest_entry = newest_entry,
+          .keys = backup.keys,
+          .bump = options.bump_revision.value_or(backup.has_kubernetes_keys ? safe_bump : 0),
+          .safe_bump = safe_bump,
+          .last_revision = last_revision,
+          .token = token_of(options),
+          .run_by = &distribution::find(distribution.name)};
 }
 
 }  // namespace
@@ -439,35 +533,15 @@ Result<RestorePlan> restore_plan(const BackupRecord& backup, const RestorePlanOp
   RestorePlan plan;
   ETCDMON_TRY(const auto* const distribution, choose_distribution(backup, options, plan.notes));
   if (backup.lacks_v2_data.value_or(false)) plan.warnings.emplace_back(kLacksV2Data);
-  const auto newest_entry = backup.newest_entry.value_or(backup.revision);
-  const auto last_revision = std::max(options.last_revision, backup.revision);
-  const auto safe_bump =
-      static_cast<std::uint64_t>(safe_revision(last_revision, options.now) - newest_entry);
-  PlanFacts facts{
-      .backup = backup.name,
-      .taken_at = backup.taken_at,
-      .snapshot = options.snapshot,
-      .download = private_download(options.download),
-      .sha256 = backup.sha256,
-      .bytes = backup.bytes,
-      .has_checksum = options.has_checksum,
-      .data_dir = options.data_dir,
-      .is_data_dir_set = options.is_data_dir_set,
-      .etcd_version = options.etcd_version.empty() ? backup.etcd_version : options.etcd_version,
-      .is_kubernetes = backup.has_kubernetes_keys,
-      .is_main_etcd = is_main_etcd(backup),
-      .revision = backup.revision,
-      .newest_entry = newest_entry,
-      .keys = backup.keys,
-      .bump = options.bump_revision.value_or(backup.has_kubernetes_keys ? safe_bump : 0),
-      .safe_bump = safe_bump,
-      .last_revision = last_revision,
-      .token = model::restore_token(options.now),
-      .run_by = &distribution::find(distribution->name)};
+  auto facts = facts_of(backup, options, *distribution);
   const auto& members = options.members.empty() ? backup.members : options.members;
   if (const auto added = add_members(members, facts); !added) return added.error();
-  locate_single_member(options.endpoints, facts);
-  compare_members(backup, options, *distribution, facts, plan);
+  if (options.rehearsal) {
+    if (const auto used = use_test_hosts(backup, options, facts, plan); !used) return used.error();
+  } else {
+    locate_single_member(options.endpoints, facts);
+    compare_members(backup, options, *distribution, facts, plan);
+  }
   compare_releases(backup.etcd_version, facts.etcd_version, plan.notes);
   facts.is_release_known = !facts.etcd_version.empty() || !backup.cluster_version.empty();
   if (facts.etcd_version.empty()) {

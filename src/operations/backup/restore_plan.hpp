@@ -7,6 +7,8 @@
 #include <vector>
 
 #include "backup/record.hpp"
+#include "backup/restore/rehearsal.hpp"
+#include "backup/restore/target.hpp"
 #include "net/tls.hpp"
 
 namespace etcdmon::backup {
@@ -45,6 +47,9 @@ struct RestorePlanOptions {
   std::string distribution{};
   CheckAccess check{};
   std::vector<std::string> endpoints{};  ///< at which this machine reaches the cluster
+  /// Makes the plan a rehearsal that must stay away from this cluster. `members` are the test
+  /// hosts.
+  std::optional<RealCluster> rehearsal{};
 };
 
 /// A file that goes from the machine with the backup to a host.
@@ -84,6 +89,16 @@ struct PlanStep {
   bool is_inspection = false;  ///< its commands are a program that a person need not read
 };
 
+/// What a script compares with the cluster before it stops any member.
+struct PlanTarget {
+  std::string check_flags{};             ///< how `etcd-monitor check` logs in; begins with a space
+  std::vector<std::string> endpoints{};  ///< of the members that the plan stops
+  std::vector<TargetState> before{};     ///< the cluster that is replaced
+  TargetState restored{};
+  std::int64_t backup_revision = 0;
+  std::string needed_release{};  ///< empty: any, or the inspection of the hosts compares it
+};
+
 struct RestorePlan {
   std::string distribution{};           ///< name of the way to run etcd: "kubeadm"
   std::string documentation{};          ///< URL of the procedure that the plan follows
@@ -94,6 +109,9 @@ struct RestorePlan {
   /// switch: at the end of a rehearsal, it would read as the next thing to do.
   std::string precaution{};
   bool spares_old_hosts = false;  ///< it uses none of them, so it may be a rehearsal
+  /// Set for a rehearsal, whose `rollback` deletes the restored data and which has no `target`.
+  std::optional<RealCluster> rehearsal{};
+  PlanTarget target{};
   /// Sentences about the settings that the last step needs, but was not given. Empty: there are
   /// none.
   std::string missing_access{};

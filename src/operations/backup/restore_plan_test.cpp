@@ -86,8 +86,8 @@ TEST(RestorePlan, HasEveryCommandForEveryMember) {
               "--initial-cluster-token=restored-20261222T100000Z "
               "--initial-advertise-peer-urls=https://10.0.0.2:2380 2>&1) || "
               R"({ printf '%s\n' "$log" >&2; false; })",
-          HasSubstr("chown -R"), HasSubstr("$wal.new-"), HasSubstr("sync "),
-          fmt::format("mv {0}restoring {0}restored-20261222T100000Z", work)));
+          HasSubstr("/member/restored-by"), HasSubstr("chown -R"), HasSubstr("$wal.new-"),
+          HasSubstr("sync "), fmt::format("mv {0}restoring {0}restored-20261222T100000Z", work)));
   const auto is_prepared = HasSubstr("[ -d " + work + "restored-20261222T100000Z ] ||");
   EXPECT_THAT(steps[3].commands[1].lines,
               ElementsAre(is_prepared, R"(systemctl stop "${ETCD_SERVICE:-etcd}")"));
@@ -184,7 +184,7 @@ TEST(RestorePlan, NamesTheHostsThatItLeavesOutAndChecksTheOthers) {
     }
     EXPECT_THAT(plan.steps[6].commands[0].lines[0],
                 HasSubstr("--keys=3" + (endpoints.empty() ? "" : " --new-endpoints=" + endpoints) +
-                          " --cluster-id="));
+                          (plan.spares_old_hosts ? " --only-endpoints" : "") + " --cluster-id="));
   }
 }
 
@@ -260,6 +260,34 @@ TEST(RestorePlan, UsesTheProgramsOfTheHosts) {
       EXPECT_THAT(plan.notes, ElementsAre(HasSubstr(note)));
     }
   }
+}
+
+TEST(RestorePlan, ComparesTheReleaseOfTheHostsWithThatOfTheData) {
+  const struct {
+    std::string member, data, needed;
+  } table[] = {
+      {"3.7.1", "", "3.7"}, {"3.7.1", "3.6.0", "3.6"}, {"3.5.16", "", "''"}, {"", "", "''"}};
+  for (const auto& [member, data, needed] : table) {
+    auto backup = three_members(member);
+    backup.cluster_version = data;
+    EXPECT_THAT(plan_of(backup).steps[0].commands[0].lines[0],
+                HasSubstr(R"("${ETCD_SERVICE:-etcd}" )" + needed + "\n"));
+  }
+  EXPECT_EQ(plan_of(three_members("3.7.1"), {.distribution = "docker"}).target.needed_release,
+            "3.7");
+}
+
+TEST(RestorePlan, StaysAwayFromTheOldClusterOnNewHosts) {
+  auto backup = three_members("3.5.16");
+  backup.has_kubernetes_keys = true;
+  const auto plan =
+      plan_of(backup, {.members = parse_initial_cluster("t=https://10.0.9.1:2380").value(),
+                       .distribution = "systemd",
+                       .check = {.config_flags = " --config=/c", .endpoints = {"balancer:443"}}});
+  EXPECT_THAT(plan.target.endpoints, ElementsAre("https://10.0.9.1:2379"));
+  EXPECT_THAT(plan.steps[3].why, IsEmpty());
+  EXPECT_THAT(plan.steps[6].commands[0].lines[0],
+              HasSubstr(" --new-endpoints=https://10.0.9.1:2379 --only-endpoints "));
 }
 
 TEST(RestorePlan, TakesTheDatabaseOfAMember) {

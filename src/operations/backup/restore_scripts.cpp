@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <chrono>
 #include <map>
 #include <set>
 #include <utility>
@@ -16,19 +17,21 @@ namespace etcdmon::backup {
 
 namespace {
 
-// The hosts know how far the switch has come. The files .switching, .verified, .rolling-back and
-// .rolled-back record what they cannot show after the clean-up.
+// The hosts know how far the switch has come. The files .switching, .switched, .verified,
+// .rolling-back and .rolled-back record what they cannot show after the clean-up.
 constexpr std::string_view kScriptStart = R"sh(#!/bin/sh
 # Written by `etcd-monitor backup restore-plan`. It stops at the first error, and continues when it is run again.
 set -e
 here=$(dirname "$0")
 PATH=$PATH:{program_directory}
-confirmed='' only_prepare='' silence='' step='' verifying=''
+{own_settings}cluster={cluster} found=''
+confirmed='' only_prepare='' may_replace='' doubt='' silence='' step='' phase=''
 for argument; do
   case $argument in
     --yes) confirmed=yes ;;
     --prepare-only) only_prepare=yes ;;
-    *) echo "Usage: $0 [--yes] [--prepare-only]" >&2; exit 2 ;;
+    --replace-working-cluster) may_replace=yes ;;
+    *) echo "Usage: $0 [--yes] [--prepare-only] [--replace-working-cluster]" >&2; exit 2 ;;
   esac
 done
 
@@ -41,22 +44,41 @@ variables="ETCD_SERVICE=$(quoted "$ETCD_SERVICE") RESTORE_DATA_DIR=$(quoted "$RE
 on_host() {{
   {run_with} "$1" "\$([ \$(id -u) = 0 ] || echo sudo -n) env $variables $2"
 }}
+{check_target}
+not_confirmed() {{ say "Not confirmed. $*" >&2; exit 2; }}
 confirm() {{
   step=
   [ -z "$only_prepare" ] || {{ say '' "All members are prepared. To continue, run $0"; exit 0; }}
-  say '' "$@"
-  [ -z "$confirmed" ] || return 0
-  printf 'Continue? [y/N] '
-  read -r answer || true
-  case $answer in y | Y | yes) ;; *) say 'Not confirmed. To confirm without a terminal, use --yes.' >&2; exit 2 ;; esac
+  check_target
+  say '' ${{found:+"$found"}} "$@"
+  if [ -n "$doubt" ] && [ -z "$may_replace" ]; then
+    [ -z "$confirmed" ] || not_confirmed '--yes is not enough here. To restore anyway, add --replace-working-cluster.'
+    printf 'To restore anyway, type the name of the cluster (%s): ' "$cluster"
+    read -r answer || true
+    [ "$answer" = "$cluster" ] || not_confirmed 'No member was stopped in this run.'
+    may_replace=yes
+  elif [ -n "$confirmed" ]; then
+    return 0
+  else
+    printf 'Continue? [y/N] '
+    read -r answer || true
+    case $answer in y | Y | yes) ;; *) not_confirmed 'To confirm without a terminal, use --yes.' ;; esac
+  fi
+  # The question may have been open for a long time.
+  check_target
+  [ -z "$doubt" ] || [ -n "$may_replace" ] || confirm "$@"
 }}
+# run PHASE: .seconds gets its duration, also if it fails.
+run() {{ phase=$1 began=$(date +%s); "$1"; end_phase; }}
+end_phase() {{ [ -z "$phase" ] || echo "$phase $(($(date +%s) - began))" >>"$here/.seconds" || true; phase=; }}
 {silences}
 finish() {{
   code=$?
   unsilence
   way_back="{way_back}"
   # A check that could not be made says nothing against the data.
-  [ "$verifying $code" != 'yes 2' ] || way_back=' It continues with this check.'
+  [ "$phase $code" != 'verify 2' ] || way_back=' It continues with this check.'
+  end_phase
   [ $code = 0 ] || [ -z "$step" ] || say '' "Stopped at: $step" "Fix the error and run $0 again.$way_back" >&2
   exit $code
 }}
@@ -97,10 +119,54 @@ unsilence() {{
 }})sh";
 constexpr std::string_view kNoSilences = "silence_for() { :; }\nunsilence() { :; }";
 
+// Without --config, the checks would read ./config.yaml, which may describe the old cluster.
+constexpr std::string_view kNoDefaultConfig = "export ETCD_MONITOR_CONFIG=/dev/null\n";
+
+// After the switch, the hosts skip all that would stop a member, and the passwords may be others.
+constexpr std::string_view kCheckBeforeRestore =
+    R"sh(# Sets $found to what the question must say first, and $doubt if the cluster may work.
+check_target() {{
+  found='' doubt=''
+  [ ! -e "$here/.switched" ] || return 0
+  result=0
+  found=$({} </dev/null) || result=$?
+  [ $result != 1 ] || fail "$found" 'No member was stopped in this run. Run restore-plan again, with --config or --endpoints for this cluster and a new --scripts directory.'
+  [ $result = 0 ] || doubt=yes found=${{found:-The state of $cluster could not be checked.}}
+}})sh";
+
+// A refused login may be the reason for the rollback, so only a difference stops it. Each member
+// also checks that its data is that of this restore.
+constexpr std::string_view kCheckBeforeRollback = R"sh(check_target() {{
+  [ -e "$here/.switched" ] && [ ! -e "$here/.rolling-back" ] || return 0
+  result=0
+  difference=$({} </dev/null) || result=$?
+  [ $result != 1 ] || fail "$difference" "No member was stopped. To return to the old data anyway, pass a member's member.before-restored-*/snap/db to restore-plan."
+}})sh";
+
+// Before any connection to a test host. Its inspection finds what names and addresses do not show.
+constexpr std::string_view kCheckBeforeRehearsal =
+    R"sh({this_machine}addresses() {{ for name; do say "$name"; getent ahosts "$name" 2>/dev/null | cut -d ' ' -f 1; done; }}
+check_target() {{
+  real=$(addresses {real})
+  for host in {tested}; do
+    if addresses "$host" | grep -qxF "$real"; then fail "$host has an address of the real cluster. Rehearse on other hosts."; fi
+    if {may_be_local} && is_this_machine "$host"; then fail "$host is this machine, on which the real cluster may run. Rehearse on other hosts."; fi
+  done
+}})sh";
+
+constexpr std::string_view kQuoteIfNeeded =
+    R"sh(word() { case $1 in *[!A-Za-z0-9_./-]*) quoted "$1" ;; *) printf %s "$1" ;; esac; }
+)sh";
+
+constexpr std::string_view kPrintTimes = R"sh(awk -v plan={} '{{ took[$1] += $2 }} END {{
+  printf "  Duration:   %d s (plan %d s, prepare %d s, switch %d s, verify %d s)\n", plan + took["prepare"] + took["switch"] + took["verify"], plan, took["prepare"], took["switch"], took["verify"]
+}}' "$here/.seconds"
+)sh";
+
 // An interrupted script may still run here, so each part waits for the lock. The services that it
 // starts must not inherit that.
 constexpr std::string_view kHostScript = R"sh(#!/bin/sh
-# Written by `etcd-monitor backup restore-plan`. restore.sh and rollback.sh run its parts on one host, as root.
+# Written by `etcd-monitor backup restore-plan`. The other scripts run its parts on one host, as root.
 PATH=$PATH:/usr/local/bin
 exec 9</var/tmp
 flock -w 900 9 || exit 1
@@ -136,58 +202,113 @@ std::string upload_command(const Upload& upload) {
                      shell_word(upload.from));
 }
 
-// Empty if all commands run on this machine.
-std::string connection_functions(const RestorePlan& plan) {
+// As words for the shell.
+std::set<std::string> hosts_of_plan(const RestorePlan& plan) {
   std::set<std::string> hosts;
   for (const auto& step : plan.steps)
     for (const auto& commands : step.commands)
       if (!commands.member.empty()) hosts.insert(shell_word(commands.host));
+  return hosts;
+}
+
+std::string target_command(const PlanTarget& target, const std::vector<TargetState>& states) {
+  auto command =
+      fmt::format("etcd-monitor check restore-target{} --new-endpoints={}", target.check_flags,
+                  shell_word(fmt::format("{}", fmt::join(target.endpoints, ","))));
+  for (const auto& state : states) command += " --expect=" + shell_word(to_string(state));
+  return command;
+}
+
+std::string check_before_restore(const RestorePlan& plan, const std::string& cluster) {
+  const auto& target = plan.target;
+  auto states = target.before;
+  // An interrupted switch has started some of the members.
+  if (!plan.spares_old_hosts && target.restored.id) states.push_back(target.restored);
+  auto command = fmt::format("{} --name={} --revision={}", target_command(target, states),
+                             text_word(cluster), target.backup_revision);
+  if (plan.spares_old_hosts) command += " --new-hosts";
+  if (!target.needed_release.empty()) command += " --etcd-version=" + target.needed_release;
+  return fmt::format(kCheckBeforeRestore, command);
+}
+
+std::string check_before_rehearsal(const RestorePlan& plan, const RealCluster& real) {
+  std::vector<std::string> names;
+  for (const auto& host : real.hosts()) names.push_back(shell_word(host));
+  return fmt::format(kCheckBeforeRehearsal,
+                     fmt::arg("this_machine", distribution::inspect::this_machine()),
+                     fmt::arg("real", fmt::format("{}", fmt::join(names, " "))),
+                     fmt::arg("tested", fmt::format("{}", fmt::join(hosts_of_plan(plan), " "))),
+                     fmt::arg("may_be_local", real.may_be_local()));
+}
+
+// Empty if all commands run on this machine.
+std::string connection_functions(const RestorePlan& plan) {
+  const auto hosts = hosts_of_plan(plan);
   return hosts.empty() ? std::string()
                        : fmt::format(kLocalOrSsh, distribution::inspect::this_machine(),
                                      fmt::join(hosts, " "));
 }
 
+struct ProgressFiles {
+  std::string_view begun;
+  std::string_view switched;
+  std::string_view ended;
+};
+
 class ScriptWriter {
  public:
   ScriptWriter(const RestorePlan& plan, const ScriptOptions& options)
       : options_(options),
+        spares_old_hosts_(plan.spares_old_hosts),
         silences_(options.monitor_flags && !plan.spares_old_hosts),
         connection_(options.run_with.empty() ? connection_functions(plan) : std::string()) {}
 
   std::string restore(const RestorePlan& plan) {
-    const auto& steps = plan.steps;
-    std::string warnings;
-    for (const auto& warning : plan.warnings) warnings += " " + text_word("Warning: " + warning);
-    auto summary = text_word(options_.summary) + warnings;
-    if (!plan.precaution.empty()) summary += " " + text_word(plan.precaution);
-    std::string requirements;
-    for (const auto& line : plan.requirements)
-      requirements += fmt::format("  {{ {}; }} || exit\n", line);
-    return start(" To return to the old data, run $here/rollback.sh") +
-           "[ ! -e \"$here/.rolling-back\" ] || fail 'This restore was rolled back. Run "
-           "restore-plan again for new scripts.'\n" +
-           functions("restore", steps) + "\nif [ ! -e \"$here/.verified\" ]; then\n" +
-           requirements + main_part(steps, summary, ".switching", ".verified") +
-           fmt::format(
-               "fi\nclean_up\nsay '' {} \"If the members had data before, $here/rollback.sh brings "
-               "it back.\"{}\n",
-               text_word(options_.cluster + " is restored and verified.") + warnings,
-               options_.left_out.empty() ? "" : " " + text_word(options_.left_out));
+    const auto ending = fmt::format(
+        "say '' {}{} \"If the members had data before, $here/rollback.sh brings it back.\"{}\n",
+        text_word(fmt::format("{}{} is restored and verified.",
+                              plan.spares_old_hosts ? "A copy of " : "", options_.cluster)),
+        warning_words(plan), left_out_word());
+    return start(check_before_restore(plan, options_.cluster),
+                 " To return to the old data, run $here/rollback.sh") +
+           restore_part(plan, "This restore was rolled back.") + ending;
   }
 
-  std::string rollback(const std::vector<PlanStep>& steps) {
-    const auto summary = fmt::format("{} will be rolled back to its data from before the restore.",
-                                     options_.cluster);
-    return start("") + functions("rollback", steps) +
-           "\nif [ ! -e \"$here/.switching\" ]; then\n"
-           "  say 'restore.sh has not stopped any member, so only its files are deleted.'\n"
-           "  [ -z \"$only_prepare\" ] || exit 0\n"
-           "  : >\"$here/.rolling-back\"\n"
-           "elif [ ! -e \"$here/.rolled-back\" ]; then\n" +
-           main_part(steps, text_word(summary), ".rolling-back", ".rolled-back") +
-           fmt::format("fi\nclean_up\nsay '' {}\n",
-                       text_word(options_.cluster +
-                                 " was rolled back to its data from before the restore."));
+  std::string rollback(const RestorePlan& plan) {
+    const auto check =
+        fmt::format(kCheckBeforeRollback, target_command(plan.target, {plan.target.restored}));
+    const auto subject = plan.spares_old_hosts ? "The new cluster" : options_.cluster;
+    return start(check, "") +
+           rollback_part(plan,
+                         subject + " will be rolled back to its data from before the restore.",
+                         subject + " was rolled back to its data from before the restore.");
+  }
+
+  std::string rehearsal(const RestorePlan& plan, const RealCluster& real) {
+    auto ending =
+        "say '' " +
+        text_word(fmt::format("The rehearsal succeeded. {} was not contacted.", options_.cluster));
+    for (const auto& line : options_.results) ending += " " + text_word(line);
+    ending +=
+        "\n" + fmt::format(kPrintTimes,
+                           std::chrono::ceil<std::chrono::seconds>(options_.planning_time).count());
+    ending += fmt::format(
+        "say{}{} '' \"The test hosts now have all of $cluster's data, including its secrets. To "
+        "delete it, run:\" \"  $(word \"$here/clean-up.sh\")\"\n",
+        warning_words(plan), left_out_word());
+    return start(check_before_rehearsal(plan, real),
+                 " To delete the data from the test hosts, run $here/clean-up.sh") +
+           restore_part(plan, "This rehearsal was cleaned up.") + std::string(kQuoteIfNeeded) +
+           ending;
+  }
+
+  std::string clean_up(const RestorePlan& plan, const RealCluster& real) {
+    return start(check_before_rehearsal(plan, real), "") + "check_target\n" +
+           rollback_part(
+               plan,
+               fmt::format("The copy of {}'s data will be deleted from the test hosts.",
+                           options_.cluster),
+               fmt::format("The test hosts no longer have the data of {}.", options_.cluster));
   }
 
   void add_host_scripts(std::vector<Script>& scripts) const {
@@ -196,7 +317,50 @@ class ScriptWriter {
   }
 
  private:
-  std::string start(std::string_view way_back) const {
+  static std::string warning_words(const RestorePlan& plan) {
+    std::string words;
+    for (const auto& warning : plan.warnings) words += " " + text_word("Warning: " + warning);
+    return words;
+  }
+
+  std::string left_out_word() const {
+    return options_.left_out.empty() ? "" : " " + text_word(options_.left_out);
+  }
+
+  // A rehearsal runs the same phases as a real restore.
+  std::string restore_part(const RestorePlan& plan, std::string_view if_undone) {
+    auto summary = text_word(options_.summary) + warning_words(plan);
+    if (!plan.precaution.empty()) summary += " " + text_word(plan.precaution);
+    std::string requirements;
+    for (const auto& line : plan.requirements)
+      requirements += fmt::format("  {{ {}; }} || exit\n", line);
+    return fmt::format(
+        "[ ! -e \"$here/.rolling-back\" ] || fail '{} Run restore-plan again for new scripts.'\n"
+        "{}\nif [ ! -e \"$here/.verified\" ]; then\n{}{}fi\nclean_up\n",
+        if_undone, functions("restore", plan.steps), requirements,
+        main_part(plan.steps, summary, {".switching", ".switched", ".verified"}));
+  }
+
+  std::string rollback_part(const RestorePlan& plan, const std::string& summary,
+                            const std::string& ending) {
+    return fmt::format(
+        R"sh({}
+if [ ! -e "$here/.switching" ]; then
+  say '{} has not stopped any member, so only its files are deleted.'
+  [ -z "$only_prepare" ] || exit 0
+  : >"$here/.rolling-back"
+elif [ ! -e "$here/.rolled-back" ]; then
+{}fi
+clean_up
+say '' {}
+)sh",
+        functions("rollback", plan.rollback), script_names(plan).restore,
+        main_part(plan.rollback, text_word(summary),
+                  {".rolling-back", ".switched-back", ".rolled-back"}),
+        text_word(ending));
+  }
+
+  std::string start(const std::string& check_target, std::string_view way_back) const {
     const auto silences =
         !silences_ ? std::string(kNoSilences)
                    : fmt::format(kSilenceFunctions,
@@ -206,33 +370,37 @@ class ScriptWriter {
     return fmt::format(
         kScriptStart,
         fmt::arg("program_directory", shell_word(directory.empty() ? "/usr/local/bin" : directory)),
+        fmt::arg("own_settings", spares_old_hosts_ ? kNoDefaultConfig : ""),
+        fmt::arg("cluster", text_word(options_.cluster)), fmt::arg("check_target", check_target),
         fmt::arg("connection", connection_),
         fmt::arg("run_with", options_.run_with.empty() ? "local_or_ssh" : options_.run_with),
         fmt::arg("silences", silences), fmt::arg("way_back", way_back));
   }
 
   // The alerts of the switch need some seconds to resolve, so a short silence follows.
-  static std::string main_part(const std::vector<PlanStep>& steps, const std::string& summary_words,
-                               std::string_view begun, std::string_view ended) {
+  std::string main_part(const std::vector<PlanStep>& steps, const std::string& summary_words,
+                        const ProgressFiles& files) const {
     std::vector warnings{summary_words};
     for (const auto& step : steps) {
       if (step.phase == Phase::kSwitch)
         warnings.push_back(
             text_word(fmt::format("- {}.{}{}", step.title, step.why.empty() ? "" : " ", step.why)));
     }
-    return fmt::format(R"sh(  prepare
+    constexpr std::string_view kSilence = R"sh(  silence=$(silence_for 15m)
+  [ -n "$silence" ] || say 'Could not create a silence on any monitor, so the switch may trigger alerts.'
+)sh";
+    return fmt::format(R"sh(  check_target
+  run prepare
   confirm {}
   : >"$here/{}"
-  silence=$(silence_for 15m)
-  [ -n "$silence" ] || say 'Could not create a silence on any monitor, so the switch may trigger alerts.'
-  switch
-  verifying=yes
-  verify
-  verifying=
+{}  run switch
+  : >"$here/{}"
+  run verify
   : >"$here/{}"
   [ -z "$silence" ] || silence_for 30s >/dev/null
 )sh",
-                       fmt::join(warnings, " \\\n    "), begun, ended);
+                       fmt::join(warnings, " \\\n    "), files.begun,
+                       spares_old_hosts_ ? "" : kSilence, files.switched, files.ended);
   }
 
   // A shell function for each phase.
@@ -290,6 +458,7 @@ class ScriptWriter {
   }
 
   const ScriptOptions& options_;
+  bool spares_old_hosts_;
   bool silences_;  ///< a rehearsal must not silence the alerts of the real cluster
   std::string connection_;
   std::map<std::string, Script> hosts_;  ///< by member; the text has only the parts
@@ -315,6 +484,11 @@ Result<void> check_hosts(const PlanStep& step) {
 
 }  // namespace
 
+ScriptNames script_names(const RestorePlan& plan) {
+  if (plan.rehearsal) return {"rehearse.sh", "clean-up.sh"};
+  return {"restore.sh", "rollback.sh"};
+}
+
 Result<void> check_scriptable(const RestorePlan& plan) {
   if (plan.rollback.empty()) {
     return Error{ErrorCode::kFailedPrecondition,
@@ -331,8 +505,12 @@ Result<std::vector<Script>> restore_scripts(const RestorePlan& plan, const Scrip
   if (const auto usable = check_scriptable(plan); !usable) return usable.error();
   ScriptWriter writer(plan, options);
   std::vector<Script> scripts;
-  scripts.push_back({std::string(kRestoreScript), writer.restore(plan)});
-  scripts.push_back({std::string(kRollbackScript), writer.rollback(plan.rollback)});
+  const auto names = script_names(plan);
+  const auto& real = plan.rehearsal;
+  scripts.push_back(
+      {std::string(names.restore), real ? writer.rehearsal(plan, *real) : writer.restore(plan)});
+  scripts.push_back(
+      {std::string(names.rollback), real ? writer.clean_up(plan, *real) : writer.rollback(plan)});
   writer.add_host_scripts(scripts);
   return scripts;
 }

@@ -10,8 +10,12 @@
 
 namespace etcdmon::backup {
 
-inline constexpr std::string_view kRestoreScript = "restore.sh";
-inline constexpr std::string_view kRollbackScript = "rollback.sh";
+struct ScriptNames {
+  std::string_view restore;
+  std::string_view rollback;
+};
+/// A rehearsal has other names, so that nobody runs a real script in its place.
+ScriptNames script_names(const RestorePlan& plan);
 
 struct ScriptOptions {
   std::string cluster{};
@@ -24,6 +28,8 @@ struct ScriptOptions {
   /// How `silence` finds the monitor whose alerts are silenced during the switch, for a
   /// shell: " --config=FILE". nullopt: no monitor is known.
   std::optional<std::string> monitor_flags{};
+  std::vector<std::string> results{};  ///< lines with which a rehearsal ends
+  Duration planning_time{0};           ///< to download and extract the data
 };
 
 struct Script {
@@ -34,7 +40,7 @@ struct Script {
 /// Errors: kFailedPrecondition: the plan has no rollback; kInvalidArgument: a host is not valid.
 Result<void> check_scriptable(const RestorePlan& plan);
 
-/// kRestoreScript and kRollbackScript, which run the steps in order, and a script with the commands
+/// The two scripts of script_names(), which run the steps in order, and a script with the commands
 /// of each host. They must be in one directory, in which they also record their progress.
 /// Errors: those of check_scriptable().
 Result<std::vector<Script>> restore_scripts(const RestorePlan& plan, const ScriptOptions& options);

@@ -129,6 +129,10 @@ PlanStep copy_step(const PlanFacts& facts, std::span<const model::MemberEntry> m
 }
 
 std::string about_revision(const PlanFacts& facts, const std::string& program) {
+  if (facts.rehearsal != nullptr) {
+    return applied_bump(facts) > 0 ? "The revision is raised, as in a real restore."
+                                   : "The revision is that of the backup.";
+  }
   const auto revision = expected_after_prepare(facts).revision;
   if (facts.bump > 0 && !can_raise_revision(facts.etcd_version)) {
     return fmt::format(
@@ -198,10 +202,12 @@ PlanStep check_step(const PlanFacts& facts, const Expected& expected, const std:
                              facts.check_flags, expected.revision, facts.keys);
   if (!facts.new_endpoints.empty())
     command += " --new-endpoints=" + shell_word(facts.new_endpoints);
+  if (facts.spares_old_hosts) command += " --only-endpoints";
   if (expected.cluster_id) command += " --cluster-id=" + to_hex(*expected.cluster_id);
   command += fmt::format(" --snapshot={} --disarm", shell_word(facts.snapshot));
   PlanStep step{.phase = Phase::kVerify,
-                .title = "Check the new cluster, then start its clients",
+                .title = facts.spares_old_hosts ? "Check the new cluster"
+                                                : "Check the new cluster, then start its clients",
                 .why =
                     "The check waits for all members, compares their data with the backup, and "
                     "disarms the alarms that came with it.",
@@ -225,6 +231,11 @@ PlanStep delete_copies_step(const PlanFacts& facts, std::span<const model::Membe
 }
 
 PlanStep check_rollback_step(const PlanFacts& facts) {
+  // The configured endpoints are not those of the new hosts.
+  if (facts.spares_old_hosts && facts.run_by->containers == nullptr)
+    return {.phase = Phase::kVerify,
+            .title = "Check the hosts yourself",
+            .why = "They have their own data again, which the plan does not know."};
   const auto check = "etcd-monitor check" + facts.check_flags;
   return {
       .phase = Phase::kVerify,

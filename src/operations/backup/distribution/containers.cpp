@@ -114,9 +114,11 @@ class ContainerPlan {
   std::vector<PlanStep> steps() const {
     return {inspect(),
             prepare(),
-            while_stopped({.title = "Stop all members, and switch them to the new data",
-                           .why = "Stop the cluster's clients first. " + data_.about_switch()},
-                          data_.require_prepared(), data_.switch_data(), data_.is_switched()),
+            while_stopped(
+                {.title = "Stop all members, and switch them to the new data",
+                 .why = (facts_.spares_old_hosts ? "" : "Stop the cluster's clients first. ") +
+                        data_.about_switch()},
+                {data_.require_prepared()}, data_.switch_data(), data_.is_switched()),
             start(data_.require_switched(),
                   [this](const model::MemberEntry& voter) {
                     return store_member_id(data_, restored_id(facts_, voter));
@@ -128,10 +130,12 @@ class ContainerPlan {
   std::vector<PlanStep> rollback() const {
     return {inspect(),
             {.title = "Check that every member has its old data",
-             .commands = {{.lines = in_all_volumes({data_.require_old_data()})}}},
+             .commands = {{.lines = in_all_volumes(
+                               {data_.require_old_data(), data_.require_not_replaced()})}}},
             while_stopped({.title = "Stop all members, and switch them back to their old data",
                            .why = data_.about_rollback()},
-                          data_.require_old_data(), data_.roll_back(), data_.has_nothing_to_undo()),
+                          {data_.require_old_data(), data_.require_not_replaced()},
+                          data_.roll_back(), data_.has_nothing_to_undo()),
             start(require(data_.has_nothing_to_undo(), "This member was not switched back."),
                   [this](const model::MemberEntry& voter) {
                     return bring_back_member_id(data_, restored_id(facts_, voter));
@@ -196,9 +200,9 @@ class ContainerPlan {
   }
 
   // One block, so that no data is moved unless all members have stopped.
-  PlanStep while_stopped(PlanStep step, const std::string& guard, const Lines& renames,
+  PlanStep while_stopped(PlanStep step, const Lines& guards, const Lines& renames,
                          const std::string& done_if) const {
-    auto lines = concatenated({in_all_volumes({guard}), stop_and_keep_stopped(),
+    auto lines = concatenated({in_all_volumes(guards), stop_and_keep_stopped(),
                                in_all_volumes(concatenated({{require_unlocked(data_)}, renames}))});
     Lines conditions;
     for (const auto& member : members_) conditions.push_back(holds(member, done_if));

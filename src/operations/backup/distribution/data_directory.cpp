@@ -9,6 +9,8 @@ namespace etcdmon::backup {
 
 namespace {
 
+constexpr std::string_view kTokenFile = "member/restored-by";
+
 std::string replace_wal(const std::string& replacement, const std::string& kept_as) {
   return fmt::format(
       R"([ ! -d {0} ] || {{ {{ [ ! -e "$wal" ] || mv -T "$wal" {1}; }} && mv -T {0} "$wal"; }})",
@@ -56,6 +58,21 @@ std::string DataDirectory::has_nothing_to_undo() const {
   return fmt::format("[ ! -e {} ]", old_data());
 }
 
+std::string DataDirectory::is_restored() const {
+  return fmt::format("grep -qsx {} {}", shell_word(token_), file(kTokenFile));
+}
+
+// An etcd that starts between the two renames of a switch creates a `member` without a token.
+std::string DataDirectory::require_not_replaced() const {
+  return require(
+      fmt::format("{} || {} || [ ! -e {} ] || {{ [ -d {}/member ] && [ ! -e {} ]; }}",
+                  has_nothing_to_undo(), is_restored(), member(), prepared(), file(kTokenFile)),
+      fmt::format("This member's data is not that of {0}: it has been restored again or replaced "
+                  "since. Roll back the later restore first, or pass member.before-{0}/snap/db to "
+                  "restore-plan.",
+                  token_));
+}
+
 std::string DataDirectory::require_unused() const {
   return require(fmt::format("[ ! -e {} ] && [ ! -e {} ]", old_data(), discarded_data()),
                  "This plan was already used here. Run restore-plan again.");
@@ -91,11 +108,12 @@ std::string DataDirectory::require_old_data() const {
 
 // The new data gets its name only when it is complete. The WAL may be copied to another disk.
 std::vector<std::string> DataDirectory::finish_preparing() const {
-  std::vector lines{fmt::format(R"sh([ "$(id -u)" != 0 ] || chown -R "$(cat {})" {})sh",
+  std::vector lines{fmt::format("echo {} >{}/{}", shell_word(token_), unfinished(), kTokenFile),
+                    fmt::format(R"sh([ "$(id -u)" != 0 ] || chown -R "$(cat {})" {})sh",
                                 shell_word(record_ + "/owner"), unfinished())};
   add_for_wal(lines, fmt::format("{{ mv -T {0}/member/wal {1} && sync {1} {1}/*; }}", unfinished(),
                                  wal("new-")));
-  lines.push_back(fmt::format("sync {}/member/*/*", unfinished()));
+  lines.push_back(fmt::format("sync {0}/member/*/* {0}/{1}", unfinished(), kTokenFile));
   lines.push_back(fmt::format("mv {} {}", unfinished(), prepared()));
   return lines;
 }
@@ -120,6 +138,16 @@ std::vector<std::string> DataDirectory::roll_back() const {
   add_for_wal(lines,
               fmt::format("{} || {}", has_nothing_to_undo(), replace_wal(wal("before-"), wal(""))));
   lines.push_back(fmt::format("{} || mv -T {} {}", has_nothing_to_undo(), old_data(), member()));
+  return lines;
+}
+
+std::vector<std::string> DataDirectory::delete_restored() const {
+  std::vector lines{fmt::format("! {} || mv -T {} {}", is_restored(), member(), discarded_data())};
+  add_for_wal(lines,
+              fmt::format("[ -e {} ] || {}", member(), replace_wal(wal("before-"), wal(""))));
+  lines.push_back(fmt::format("{} || mv -T {} {}", has_nothing_to_undo(), old_data(), member()));
+  lines.push_back("rm -rf " + discarded_data());
+  add_for_wal(lines, "rm -rf " + wal(""));
   return lines;
 }
 

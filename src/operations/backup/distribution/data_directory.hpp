@@ -19,6 +19,8 @@ namespace etcdmon::backup {
 ///
 /// A separate WAL directory has the siblings WAL.new-TOKEN, WAL.before-TOKEN and WAL.TOKEN. It is
 /// renamed between the two renames of `member`, so the states above also hold for it.
+///
+/// The new data has TOKEN in its file `restored-by`, which tells it from data that came later.
 class DataDirectory {
  public:
   /// A directory with a known path and no separate WAL.
@@ -47,6 +49,8 @@ class DataDirectory {
   std::string is_prepared() const;
   std::string is_switched() const;
   std::string has_nothing_to_undo() const;
+  /// `member` is the data of this plan.
+  std::string is_restored() const;
 
   /// Lines that fail with a message.
   std::string require_inspected() const;
@@ -55,6 +59,8 @@ class DataDirectory {
   std::string require_prepared() const;
   std::string require_switched() const;
   std::string require_old_data() const;
+  /// Fails if a rollback would move data aside that this plan has not put there.
+  std::string require_not_replaced() const;
 
   /// Turns the complete data in unfinished() into the prepared data.
   std::vector<std::string> finish_preparing() const;
@@ -64,6 +70,8 @@ class DataDirectory {
   /// etcd must be stopped for these.
   std::vector<std::string> switch_data() const;
   std::vector<std::string> roll_back() const;
+  /// Like roll_back(), but deletes the new data, and also works without old data.
+  std::vector<std::string> delete_restored() const;
 
   /// Sentences about the data that is kept.
   std::string about_switch() const;

@@ -28,6 +28,9 @@ struct PlanFacts {
   bool is_data_dir_set = false;   ///< false: `data_dir` is only the default
   std::string etcd_version{};     ///< of the programs on the hosts; empty: unknown
   bool is_release_known = false;  ///< false: `etcd_version` is a guess
+  std::string needed_release{};   ///< the oldest etcd that reads the backup: "3.7"; empty: any
+  bool spares_old_hosts = false;  ///< so the clients of the old cluster are not affected
+  const RealCluster* rehearsal = nullptr;  ///< null: it is a real restore
   bool is_kubernetes = false;
   /// It has the objects of Kubernetes, not only its events or leases. nullopt: unknown.
   std::optional<bool> is_main_etcd{};

@@ -20,6 +20,15 @@ std::string_view require_usable_check(const PlanFacts& facts) {
   return facts.lacks_tls ? kTls : facts.lacks_certificate ? kCertificate : std::string_view();
 }
 
+// See inspect/test_host.sh.
+std::string rehearsal_arguments(const PlanFacts& facts, const model::MemberEntry& member) {
+  if (facts.rehearsal == nullptr) return {};
+  auto words = fmt::format(" {} {}", shell_word(member.client_urls.front()),
+                           shell_word(facts.voters.size() > 1 ? member.peer_urls.front() : ""));
+  for (const auto& url : facts.rehearsal->urls()) words += " " + shell_word(url);
+  return words;
+}
+
 class HostPlan {
  public:
   HostPlan(const PlanFacts& facts, const HostProcedure& procedure)
@@ -32,7 +41,7 @@ class HostPlan {
         {inspect(),
          std::move(copy),
          prepare(),
-         stop(data_.require_prepared(), data_.is_switched()),
+         stop({data_.require_prepared()}, data_.is_switched()),
          {.phase = Phase::kSwitch,
           .title = "Switch every member to the new data",
           .why = data_.about_switch(),
@@ -44,17 +53,46 @@ class HostPlan {
   }
 
   std::vector<PlanStep> rollback() const {
+    const std::vector guards{data_.require_old_data(), data_.require_not_replaced()};
     return ending_with_checks(
-        {{.title = "Check that every member has its old data",
-          .commands = on_all({data_.require_old_data()})},
-         stop(data_.require_old_data(), data_.has_nothing_to_undo()),
+        {{.title = "Check that every member has its old data", .commands = on_all(guards)},
+         stop(guards, data_.has_nothing_to_undo()),
          {.phase = Phase::kSwitch,
           .title = "Switch every member back to its old data",
           .why = data_.about_rollback(),
-          .commands = on_all(concatenated({{require_stopped()}, data_.roll_back()}),
-                             data_.has_nothing_to_undo())},
+          .commands = on_all(
+              concatenated({{data_.require_not_replaced(), require_stopped()}, data_.roll_back()}),
+              data_.has_nothing_to_undo())},
          start(require(data_.has_nothing_to_undo(), "This member was not switched back.")),
          check_rollback_step(facts_)});
+  }
+
+  // A host that the inspection has refused has no record, and nothing is done there.
+  std::vector<PlanStep> delete_rehearsed_data() const {
+    const auto is_untouched = "! " + data_.is_inspected();
+    const auto guard = data_.require_not_replaced();
+    const auto has_own_data = fmt::format("{{ [ -e {} ] && ! {} && {}; }}", data_.member(),
+                                          data_.is_restored(), data_.has_nothing_to_undo());
+    auto copies = delete_copies_step(facts_, facts_.voters);
+    for (auto& commands : copies.commands) {
+      commands.lines = concatenated({commands.lines,
+                                     data_.delete_prepared(),
+                                     {"rm -rf " + shell_word(record_on_host(facts_))}});
+      commands.done_if = is_untouched;
+    }
+    const auto deletion =
+        concatenated({{guard, fmt::format("{} || {}", has_own_data, require_stopped())},
+                      data_.delete_restored()});
+    return {{.title = "Check that the data is that of the rehearsal", .commands = on_all({guard})},
+            stop({guard}, fmt::format("{} || {}", is_untouched, has_own_data)),
+            {.phase = Phase::kSwitch,
+             .title = "Delete the restored data",
+             .why = "A host that had data before the rehearsal gets it back.",
+             .commands = on_all(deletion, is_untouched)},
+            {.phase = Phase::kSwitch,
+             .title = "Start etcd on the hosts that have data of their own",
+             .commands = on_all(procedure_.start, fmt::format("[ ! -d {} ]", data_.member()))},
+            std::move(copies)};
   }
 
  private:
@@ -71,10 +109,13 @@ class HostPlan {
 
   // In a subshell, so that an error does not end the shell that it is pasted into.
   PlanStep inspect() const {
-    const auto script =
-        fmt::format("(set -- {} {}{}{})", data_.inspection_arguments(facts_), procedure_.inspected,
-                    procedure_.inspection, require_usable_check(facts_));
-    return inspection_step(on_all({script}, data_.is_prepared()));
+    const auto script = [this](const model::MemberEntry& member) {
+      return std::vector{fmt::format("(set -- {} {} {}{}{}{})", data_.inspection_arguments(facts_),
+                                     procedure_.inspected, shell_word(facts_.needed_release),
+                                     rehearsal_arguments(facts_, member), procedure_.inspection,
+                                     require_usable_check(facts_))};
+    };
+    return inspection_step(on_all(LinesOfMember(script), data_.is_prepared()));
   }
 
   PlanStep prepare() const {
@@ -95,9 +136,9 @@ class HostPlan {
             .commands = on_all(LinesOfMember(lines), data_.is_prepared())};
   }
 
-  PlanStep stop(const std::string& guard, const std::string& done_if) const {
-    const auto lines = [this, &guard](const model::MemberEntry& member) {
-      return concatenated({{guard}, procedure_.stop(member)});
+  PlanStep stop(const std::vector<std::string>& guards, const std::string& done_if) const {
+    const auto lines = [this, &guards](const model::MemberEntry& member) {
+      return concatenated({guards, procedure_.stop(member)});
     };
     return {.phase = Phase::kSwitch,
             .title = procedure_.stop_title,
@@ -149,7 +190,8 @@ std::vector<PlanStep> host_steps(const PlanFacts& facts, const HostProcedure& pr
 }
 
 std::vector<PlanStep> host_rollback(const PlanFacts& facts, const HostProcedure& procedure) {
-  return HostPlan(facts, procedure).rollback();
+  const HostPlan plan(facts, procedure);
+  return facts.rehearsal != nullptr ? plan.delete_rehearsed_data() : plan.rollback();
 }
 
 }  // namespace etcdmon::backup

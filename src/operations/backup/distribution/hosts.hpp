@@ -13,7 +13,7 @@ namespace etcdmon::backup {
 struct HostProcedure {
   std::string program{};          ///< etcdutl or etcdctl
   std::string_view inspection{};  ///< a script of distribution/inspect
-  std::string inspected{};        ///< its last argument, as a word for the shell
+  std::string inspected{};        ///< its fourth argument, as a word for the shell
   std::vector<std::string> checks{};
   std::string about_checks{};
   std::string stop_title{};
@@ -30,6 +30,7 @@ std::string record_on_host(const PlanFacts& facts);
 DataDirectory data_on_host(const PlanFacts& facts);
 
 std::vector<PlanStep> host_steps(const PlanFacts& facts, const HostProcedure& procedure);
+/// For a rehearsal, these steps delete the restored data.
 std::vector<PlanStep> host_rollback(const PlanFacts& facts, const HostProcedure& procedure);
 
 }  // namespace etcdmon::backup

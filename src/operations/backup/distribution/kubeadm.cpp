@@ -74,16 +74,17 @@ HostProcedure kubeadm_procedure(const PlanFacts& facts) {
   const std::string program = is_before(facts.etcd_version, 6) ? "etcdctl" : "etcdutl";
   std::vector checks{require_program("pgrep", "procps")};
   for (auto& line : provide_program(facts, program)) checks.push_back(std::move(line));
+  const std::string nodes = facts.spares_old_hosts ? "the new hosts" : "every control-plane node";
   return {
       .program = program,
       .inspection = distribution::inspect::static_pod(),
       .inspected = "/etc/kubernetes",
       .checks = std::move(checks),
       .about_checks = fmt::format(" If {} is missing, it is copied from etcd's image.", program),
-      .stop_title = "Stop etcd and the API servers on every control-plane node",
+      .stop_title = "Stop etcd and the API servers on " + nodes,
       .about_stop = "Their manifests are moved to /etc/kubernetes/stopped.",
       .stop = &stop_static_pods,
-      .start_title = "Start etcd and the API servers on every control-plane node",
+      .start_title = "Start etcd and the API servers on " + nodes,
       .start = {"mkdir -p /etc/kubernetes/stopped",
                 "find /etc/kubernetes/stopped -maxdepth 1 -name '*.yaml' -exec mv -t "
                 "/etc/kubernetes/manifests {} +",

@@ -1,15 +1,46 @@
 #include "backup/jobs/plan_restore.hpp"
 
+#include <chrono>
 #include <filesystem>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "backup/work_directory.hpp"
+#include "model/texts.hpp"
 
 namespace etcdmon::backup {
 
 namespace {
+
+std::string summary_of(const std::string& cluster, const PlanOrder& order,
+                       const RestoreSource& source, const RestorePlan& plan) {
+  const auto taken_at = order.source.wording.format_time(source.contents.record.taken_at);
+  if (!plan.spares_old_hosts || source.is_survivor)
+    return describe_loss(cluster, source, order.source.current, taken_at);
+  if (!plan.rehearsal) return describe_copy("Restore a copy of", cluster, source, taken_at);
+  std::vector<std::string> hosts;
+  for (const auto& commands : plan.steps.front().commands) hosts.push_back(commands.host);
+  return fmt::format("{} This uses only {}, and does not contact {}.",
+                     describe_copy("Rehearse the restore of", cluster, source, taken_at),
+                     model::join_names(hosts), cluster);
+}
+
+std::vector<std::string> results_of_rehearsal(const PlanOrder& order, const BackupRecord& record) {
+  return {fmt::format("  Restored:   {} key{} at revision {}", record.keys,
+                      record.keys == 1 ? "" : "s", record.revision),
+          "  Data loss:  " + describe_exposure(record,
+                                               order.source.wording.format_time(record.taken_at),
+                                               order.plan.now)};
+}
+
+// If no member has responded, the user has read a plan for a cluster that is down. The scripts must
+// then not take a working cluster for granted, even if it responds at other endpoints.
+void record_target(const PlanOrder& order, RestorePlan& plan) {
+  if (!order.survey || !order.source.current.has_answer || plan.spares_old_hosts) return;
+  auto states = states_of(order.survey(plan.target.endpoints));
+  if (!states.empty()) plan.target.before = std::move(states);
+}
 
 Result<PlannedRestore> plan_steps(Job& job, const PlanOrder& order) {
   const auto& current = order.source.current;
@@ -19,12 +50,10 @@ Result<PlannedRestore> plan_steps(Job& job, const PlanOrder& order) {
   if (order.has_v2_data) record.lacks_v2_data = true;
   if (auto note = about_unknown_v2_data(record); order.may_have_had_v2_data && !note.empty())
     source.notes.push_back(std::move(note));
-  PlannedRestore planned{
-      .candidates = list_candidates(source, current),
-      .summary = describe_loss(job.cluster(), source, current,
-                               order.source.wording.format_time(record.taken_at))};
-  if (!source.left_out.empty()) planned.summary += " " + source.left_out;
+  PlannedRestore planned{.candidates = list_candidates(source, current)};
   ETCDMON_TRY(planned.plan, restore_plan(record, complete_options(order.plan, source, current)));
+  planned.summary = summary_of(job.cluster(), order, source, planned.plan);
+  if (!source.left_out.empty()) planned.summary += " " + source.left_out;
   planned.plan.notes = restore_notes(source, current, planned.plan);
   if (const auto& missing = planned.plan.missing_access; !missing.empty()) {
     if (!order.source.directory.empty() && check_scriptable(planned.plan))
@@ -37,8 +66,9 @@ Result<PlannedRestore> plan_steps(Job& job, const PlanOrder& order) {
   return planned;
 }
 
-Result<void> write_scripts(PlannedRestore& planned, ScriptOptions options,
-                           const std::filesystem::path& directory) {
+Result<void> write_scripts(PlannedRestore& planned, const PlanOrder& order,
+                           Duration planning_time) {
+  const std::filesystem::path directory = order.source.directory;
   // The snapshot of a survivor needs the directory, even if the steps must be pasted.
   if (planned.source.is_survivor && !check_scriptable(planned.plan)) {
     planned.plan.notes.push_back(fmt::format(
@@ -46,6 +76,10 @@ Result<void> write_scripts(PlannedRestore& planned, ScriptOptions options,
         directory.string()));
     return {};
   }
+  record_target(order, planned.plan);
+  auto options = order.scripts;
+  options.results = results_of_rehearsal(order, planned.source.contents.record);
+  options.planning_time = planning_time;
   options.summary = planned.summary;
   options.left_out = planned.source.left_out;
   ETCDMON_TRY(const auto scripts, restore_scripts(planned.plan, options));
@@ -86,9 +120,10 @@ Result<PlannedRestore> plan_restore(Job& job, const PlanOrder& order) {
                              directory.string())};
   }
   if (const auto made = make_private_directory(directory); !made) return made.error();
+  const auto began = std::chrono::steady_clock::now();
   auto planned = plan_steps(job, order);
   if (planned && !job.stop()) {
-    const auto written = write_scripts(*planned, order.scripts, directory);
+    const auto written = write_scripts(*planned, order, std::chrono::steady_clock::now() - began);
     if (written) return planned;
     planned = written.error();
   }

@@ -1,6 +1,7 @@
 // backup/jobs/plan_restore.hpp: the whole work of `backup restore-plan`.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,8 @@ struct PlanOrder {
   SourceOrder source{};
   RestorePlanOptions plan{};  ///< see complete_options()
   ScriptOptions scripts{};
+  /// Asks these endpoints of the cluster, as the scripts will. Empty for a rehearsal.
+  std::function<Survey(const std::vector<std::string>& endpoints)> survey{};
   bool has_v2_data = false;          ///< the cluster now serves keys of the v2 API
   bool may_have_had_v2_data = true;  ///< false: it runs without that API
 };

@@ -132,6 +132,17 @@ std::string describe_loss(const std::string& cluster, const RestoreSource& sourc
   return text + ".";
 }
 
+std::string describe_copy(std::string_view purpose, const std::string& cluster,
+                          const RestoreSource& source, const std::string& taken_at) {
+  const auto& record = source.contents.record;
+  if (!source.extraction.empty())
+    return fmt::format("{} {} to {}.", purpose, cluster, source.extraction);
+  return fmt::format(
+      "{} {} from {} ({}), which lacks all changes after {}.", purpose, cluster, record.name,
+      to_string(record.verification),
+      record.taken_at == WallTime() ? fmt::format("revision {}", record.revision) : taken_at);
+}
+
 RestorePlanOptions complete_options(RestorePlanOptions options, const RestoreSource& source,
                                     const CurrentMembers& current) {
   options.snapshot = source.file;
@@ -151,6 +162,10 @@ RestorePlanOptions complete_options(RestorePlanOptions options, const RestoreSou
     });
   }
   options.etcd_version = current.etcd_version;
+  if (options.rehearsal) {
+    options.rehearsal->add_members(source.contents.record.members);
+    for (const auto& each : source.backups) options.rehearsal->add_members(each.members);
+  }
   return options;
 }
 

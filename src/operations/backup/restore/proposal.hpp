@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "backup/restore/current_members.hpp"
@@ -31,7 +32,12 @@ std::vector<RestoreCandidate> list_candidates(const RestoreSource& source,
 std::string describe_loss(const std::string& cluster, const RestoreSource& source,
                           const CurrentMembers& current, const std::string& taken_at);
 
-/// Adds the file, the members, the etcd version and the last revision to the user's `options`.
+/// The same for a restore on other hosts, at which nothing is lost. `purpose`: "Restore a copy of".
+std::string describe_copy(std::string_view purpose, const std::string& cluster,
+                          const RestoreSource& source, const std::string& taken_at);
+
+/// Adds the file, the members, the etcd version and the last revision to the user's `options`. For
+/// a rehearsal, it adds the members of all backups to the real cluster.
 RestorePlanOptions complete_options(RestorePlanOptions options, const RestoreSource& source,
                                     const CurrentMembers& current);
 

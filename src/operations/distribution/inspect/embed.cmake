@@ -1,8 +1,8 @@
 # cmake -D OUT=inspect_scripts.cpp -P embed.cmake: the scripts of this folder, without comments and with the files that they include.
 set(source "// Made from src/operations/distribution/inspect.\n#include \"distribution/inspect/scripts.hpp\"\n")
-foreach(name service static_pod container rancher this_machine report report_host)
+foreach(name service test_host static_pod container rancher this_machine report report_host)
   file(READ ${CMAKE_CURRENT_LIST_DIR}/${name}.sh text)
-  foreach(included installation report unit manifest paths settings)
+  foreach(included find_service installation report unit manifest paths settings this_machine)
     file(READ ${CMAKE_CURRENT_LIST_DIR}/${included}.sh common)
     string(REPLACE ". ./${included}.sh" "${common}" text "${text}")
   endforeach()

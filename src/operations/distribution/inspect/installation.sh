@@ -60,6 +60,16 @@ check_directories() {
   fi
 }
 
+# require_release NEEDED INSTALLED: etcd does not support the data of a newer minor release, such as NEEDED=3.7.
+require_release() {
+  minor=$(printf '%s\n' "$2" | sed -n 's/^v\{0,1\}3\.\([0-9][0-9]*\).*/\1/p')
+  if [ -z "$minor" ]; then
+    echo "Warning: the backup needs etcd $1 or newer, and the version on this host is unknown."
+  elif [ "$minor" -lt "${1#3.}" ]; then
+    refuse "The backup is from etcd $1, but this host has etcd $2, which does not support that data. Install etcd $1, or restore a backup from before the upgrade."
+  fi
+}
+
 # The owner of a directory, or of its nearest parent if the disk was lost.
 owner_of() { stat -L -c %u:%g "$1" 2>/dev/null || owner_of "$(dirname "$1")"; }
 create() { [ -d "$1" ] || { (umask 022 && mkdir -p "$1") && chmod 700 "$1" && { [ "$(id -u)" != 0 ] || chown "$owner" "$1"; }; } || exit; }

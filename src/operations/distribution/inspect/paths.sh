@@ -25,5 +25,5 @@ setting() {
 
 # The data directories below these ones, without those of restores.
 find_data() {
-  find -H "$@" -maxdepth 6 -path '*/member/snap/db' 2>/dev/null | sed 's|/member/snap/db$||' | grep -vE '/(restoring|restored-[0-9TZ]+)$'
+  find -H "$@" -maxdepth 6 -path '*/member/snap/db' 2>/dev/null | sed 's|/member/snap/db$||' | grep -vE '/(restoring|(restored|rehearsal)-[0-9TZ]+)$'
 }

@@ -8,6 +8,8 @@
 namespace etcdmon::distribution::inspect {
 
 std::string_view service();
+/// service() for a rehearsal. Its arguments are described in test_host.sh.
+std::string_view test_host();
 std::string_view static_pod();
 std::string_view container();
 /// Its arguments are described in rancher.sh.

@@ -1,5 +1,6 @@
 #!/bin/sh
 # Inspects the static pod of kubeadm. After a restore by hand, its volume is often not at the path that etcd sees.
+# The fourth argument is /etc/kubernetes, and the fifth is for require_release.
 . ./installation.sh
 . ./manifest.sh
 
@@ -13,4 +14,5 @@ read_settings 'the manifest'
 
 choose_data
 check_directories
+[ -z "${5-}" ] || require_release "$5" "$(tr -d "\"'" <"$manifest" | sed -n 's/^[ -]*image: *[^@ ]*:\([^:/@ ]*\)\([@ ].*\)\{0,1\}$/\1/p' | head -n 1)"
 write_record

@@ -113,6 +113,9 @@ struct CheckRestoreOptions : CheckOptions {
   TextFlag snapshot{*this,
                     {"snapshot", "file", "The restored file, whose hash the members must match."}};
   Switch disarm{*this, "disarm", "Disarm the alarms carried over from the backup."};
+  Switch only_endpoints{*this, "only-endpoints",
+                        "Connect only to the endpoints, not to the URLs that the members "
+                        "advertise, and skip the health check."};
 };
 
 // What `check` itself does besides judging the clusters.
@@ -322,7 +325,8 @@ Result<Exit> check_restored_cluster(const CheckRestoreOptions& options) {
   RestoredState expected{.revision = *options.revision,
                          .keys = *options.keys,
                          .snapshot = options.snapshot.text(),
-                         .disarms = options.disarm};
+                         .disarms = options.disarm,
+                         .stays_at_endpoints = options.only_endpoints};
   if (options.cluster_id) expected.cluster_id = *options.cluster_id;
   auto settings = options.checked_settings();
   ETCDMON_TRY(const auto* const cluster, find_cluster(settings, nullptr));
@@ -333,16 +337,18 @@ Result<Exit> check_restored_cluster(const CheckRestoreOptions& options) {
     moved.known = {};
   }
   const auto result = check_restore(*cluster, expected, *options.timeout);
-  if (!options.output.is_json()) fmt::print("{}: {}\n", cluster->name, printable_line(result.text));
+  // A cluster on other hosts does not have the configured name yet.
+  const auto prefix = expected.stays_at_endpoints ? std::string() : cluster->name + ": ";
+  if (!options.output.is_json()) fmt::print("{}{}\n", prefix, printable_line(result.text));
   // Without a login, newer releases of etcd report no status, so the health check would time out.
   if (result.refuses_login && !options.output.is_json()) return result.exit;
-  if (result.exit != Exit::kFailed) {
+  if (result.exit != Exit::kFailed && !expected.stays_at_endpoints) {
     ETCDMON_TRY(const auto health, check_clusters(settings, options, {.restore = &result}));
     return health == Exit::kOk ? result.exit : health;
   }
   if (options.output.is_json())
     fmt::print("{}\n", json{{"cluster", cluster->name}, {"restore", to_json(result)}}.dump(2));
-  return Exit::kFailed;
+  return result.exit;
 }
 
 Result<Exit> check_health(const CheckHealthOptions& options) {
@@ -453,6 +459,7 @@ Command check_command() {
             "wait for all members, compare the revision and keys with the "
             "backup, then check",
             check_restored_cluster},
+           check_restore_target_command(),
            check_upgrade_command()},
       .variant = check_through_monitor,
       .on_error = Exit::kUnknown,

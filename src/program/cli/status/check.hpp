@@ -22,6 +22,9 @@ struct RestoredState {
   std::optional<ClusterId> cluster_id{};  ///< nullopt: any
   std::string snapshot{};                 ///< path of the restored file, for its hash; may be empty
   bool disarms = false;                   ///< the alarms that came with the backup
+  /// Does not connect to the URLs that the members advertise, which may be those of the old
+  /// cluster.
+  bool stays_at_endpoints = false;
 };
 
 inline constexpr std::chrono::seconds kCheckTimeout{15};
@@ -61,6 +64,8 @@ Result<TestedPermissions> check_permissions(const app::Settings& settings, Durat
                                             bool as_json);
 
 Command check_upgrade_command();
+/// `check restore-target`, which the scripts of a restore run before they stop any member.
+Command check_restore_target_command();
 
 /// A member or a configured endpoint whose answers do not arrive.
 struct SilentServer {

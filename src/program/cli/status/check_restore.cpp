@@ -1,5 +1,6 @@
 // `check restore`: the last step of a restore plan. An empty cluster is healthy too, so this
 // compares the data with the backup.
+#include <algorithm>
 #include <cstdio>
 
 #include <fmt/format.h>
@@ -29,6 +30,22 @@ using backup::RestoreVerdict;
 
 // Counting millions of keys takes seconds.
 constexpr std::chrono::seconds kCountTimeout{60};
+
+class EndpointConnections final : public etcd::MemberConnections {
+ public:
+  explicit EndpointConnections(etcd::MemberConnections& all) : all_(all) {}
+
+  etcd::ClusterConnection& cluster() override { return all_.cluster(); }
+  Result<etcd::ClusterConnection*> connect_to_member(std::string_view url) override {
+    if (std::ranges::count(endpoint_names(), url) > 0) return all_.connect_to_member(url);
+    return Error{ErrorCode::kInvalidArgument, fmt::format("{} is not one of the endpoints", url)};
+  }
+  const std::vector<std::string>& endpoint_names() const override { return all_.endpoint_names(); }
+  Deadline deadline() const override { return all_.deadline(); }
+
+ private:
+  etcd::MemberConnections& all_;
+};
 
 // `revision` 0: the current one.
 Task<Result<KeyCount>> count_keys(etcd::ClusterConnection& connection, std::int64_t revision) {
@@ -124,14 +141,17 @@ Task<Result<RestoreVerdict>> compare_with_backup(etcd::MemberConnections& connec
 
 Task<Result<RestoreVerdict>> wait_and_compare(etcd::ClusterConnections& connections,
                                               RestoredState expected, Deadline deadline) {
+  EndpointConnections only_endpoints(connections);
+  etcd::MemberConnections* used = &connections;
+  if (expected.stays_at_endpoints) used = &only_endpoints;
   std::string reported;
-  auto result = co_await compare_with_backup(connections, expected);
+  auto result = co_await compare_with_backup(*used, expected);
   while (!result && backup::is_worth_waiting(result.error()) &&
          std::chrono::steady_clock::now() < deadline) {
     if (std::exchange(reported, result.error().message) != result.error().message)
       print_warning("waiting: {}", printable_line(reported));
     co_await async::sleep_for(std::chrono::milliseconds(500));
-    result = co_await compare_with_backup(connections, expected);
+    result = co_await compare_with_backup(*used, expected);
   }
   co_await connections.close();
   co_return result;

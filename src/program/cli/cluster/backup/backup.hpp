@@ -27,6 +27,7 @@ struct PlanRequest {
   std::optional<std::uint64_t> bump_revision{};
   std::string distribution{};
   std::vector<model::MemberEntry> members{};
+  Words test_hosts{};  ///< of a rehearsal
   std::string scripts{};
   std::string run_with{};
   std::vector<config::FlagValue> given{};  ///< all flags of the command line

@@ -11,6 +11,7 @@
 #include "cli/cluster/backup/stored_clusters.hpp"
 #include "cli/commands.hpp"
 #include "cli/target/target.hpp"
+#include "config/list.hpp"
 #include "os/paths.hpp"
 
 namespace etcdmon::cli {
@@ -43,6 +44,11 @@ Result<backup::BacklogBasis> backlog_basis(const std::string& text) {
 Result<std::vector<model::MemberEntry>> list_of_members(const std::string& text) {
   if (auto members = backup::parse_initial_cluster(text)) return members;
   return usage_error("\"{}\" is not a list of NAME=PEER_URL", text);
+}
+
+Result<Words> list_of_test_hosts(const std::string& text) {
+  if (auto names = config::split_list(text); !names.empty()) return names;
+  return usage_error("needs the test hosts, for example --rehearse=test1,test2,test3");
 }
 
 // As if the user had given --cluster-name, which printed commands then repeat.
@@ -235,6 +241,13 @@ struct PlanOptions : PointOptions {
        "The members of the new cluster, in etcd's format: NAME=PEER_URL,... Default: the current "
        "members."},
       list_of_members};
+  Flag<Words> test_hosts{
+      *this,
+      {"rehearse", "hosts",
+       "Rehearse the restore on these test hosts, without contacting the real cluster: HOST,... or "
+       "https://HOST:PORT,... It writes rehearse.sh and clean-up.sh into `rehearsal`, or into the "
+       "directory of --scripts."},
+      list_of_test_hosts};
   TextFlag scripts{*this,
                    {"scripts", "directory",
                     "Write restore.sh, rollback.sh and a script for each host into this new "
@@ -250,8 +263,10 @@ struct PlanOptions : PointOptions {
 
   void check(Issues& issues) override {
     PointOptions::check(issues);
-    if (run_with.is_given() && !scripts.is_given())
+    if (run_with.is_given() && !scripts.is_given() && !test_hosts.is_given())
       issues.push_back(run_with.issue("has no effect without --scripts"));
+    if (test_hosts.is_given() && run_by.is_given() && run_by.text() != "systemd")
+      issues.push_back(run_by.issue("a rehearsal needs test hosts with a systemd service"));
   }
 
   void add_to(BackupRequest& request) const override {
@@ -262,6 +277,7 @@ struct PlanOptions : PointOptions {
                     .given = given.values};
     if (bump_revision) request.plan.bump_revision.emplace(*bump_revision);
     if (members) request.plan.members = *members;
+    if (test_hosts) request.plan.test_hosts = *test_hosts;
   }
 };
 
@@ -315,7 +331,8 @@ Result<Exit> on_backups(const Own& options) {
   const bool needs_one = options.command == "fetch"
                              ? !os::has_directory(request.backup)
                              : !request.backup.empty() || !request.plan.scripts.empty() ||
-                                   request.point || options.command == "capture";
+                                   !request.plan.test_hosts.empty() || request.point ||
+                                   options.command == "capture";
   if (const auto one = select_cluster(settings, options.chosen_cluster()); needs_one && !one)
     return one.error();
   if (request.point && request.point->time) {
@@ -393,6 +410,8 @@ Command backup_command() {
           "  etcd-monitor backup restore-plan --config=/etc/etcd-monitor/config.yaml "
           "--cluster=prod --at=latest --scripts=restore\n"
           "  etcd-monitor backup restore-plan --config=/etc/etcd-monitor/config.yaml --at=10m\n"
+          "  etcd-monitor backup restore-plan --config=/etc/etcd-monitor/config.yaml --at=latest "
+          "--rehearse=test1,test2,test3\n"
           "  etcd-monitor backup extract --config=/etc/etcd-monitor/config.yaml "
           "--at=2026-12-20T03:12:00Z --file=prod.db\n"
           "  etcd-monitor backup extract --backup-directory=/var/backups/etcd --cluster-name=prod "
@@ -448,12 +467,13 @@ Command backup_command() {
            .action = on_backups<print_restore_plan, PlanOptions>,
            .aliases = {"restore"},
            .notes = "BACKUP is a name from `list`, or the path to a snapshot or a member/snap/db "
-                    "file, which may be compressed. If it is omitted, the plan skips damaged "
-                    "backups, and uses one that is still awaiting verification only if there is no "
-                    "other. With --at or --rev, it adds the change log to the newest backup before "
-                    "that point, or to BACKUP. For encrypted backups, set AGE_KEY_FILE to the file "
-                    "with the secret key.\n\n"
-                    "Exit code 0: done; 1: failed; 2: invalid flags; 130: interrupted."}}};
+                    "file, which may be compressed. For encrypted backups, set AGE_KEY_FILE to the "
+                    "file with the secret key.\n\n"
+                    "Exit code 0: done; 1: failed; 2: invalid flags; 130: interrupted.",
+           .details =
+               "If BACKUP is omitted, the plan skips damaged backups, and uses one that is still "
+               "awaiting verification only if there is no other. With --at or --rev, it adds the "
+               "change log to the newest backup before that point, or to BACKUP."}}};
 }
 
 }  // namespace etcdmon::cli

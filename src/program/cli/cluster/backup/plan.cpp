@@ -14,6 +14,7 @@
 #include "cli/cluster/backup/backup.hpp"
 #include "cli/output/style.hpp"
 #include "cli/target/chosen_cluster.hpp"
+#include "cli/target/survey.hpp"
 #include "cli/target/v2_store.hpp"
 #include "os/process.hpp"
 
@@ -42,29 +43,37 @@ std::string plan_time(WallTime time) {
   return exact_time(std::chrono::floor<std::chrono::milliseconds>(time), TimeZone::local());
 }
 
-backup::PlanOrder order_plan(const BackupRequest& request, backup::Job& job,
-                             const app::ClusterSettings& cluster) {
+// --scripts refuses a directory that is in use.
+std::string unused_directory(const std::string& name) {
+  auto path = name;
+  std::error_code failure;
+  for (int number = 2; fs::exists(path, failure); ++number)
+    path = fmt::format("{}-{}", name, number);
+  return path;
+}
+
+// All that does not depend on the monitor, or on answers of the cluster other than `current`.
+backup::PlanOrder basic_order(const BackupRequest& request, const app::ClusterSettings& cluster,
+                              const backup::CurrentMembers& current, const std::string& directory) {
   const auto& start = *request.start_up;
   const auto& flags = request.plan;
-  const auto current = find_members(job, request, cluster);
   // With --at, other commands are printed only if this one fails, and leaves its directory empty.
   const auto omitted = request.point ? Words{"at"} : Words{"scripts", "run-with"};
-  const auto v2 = current.has_answer ? ask_v2_store(cluster) : membership::V2Store::kUnknown;
   return {
-      .source =
-          {.backup = request.backup,
-           .point = request.point,
-           .directory =
-               flags.scripts.empty() ? "" : fs::absolute(flags.scripts).lexically_normal().string(),
-           .other_backups = cluster.backup_directory,
-           .current = current,
-           .access = member_access(cluster),
-           .wording =
-               {repeat_command(request, cluster.name, {}, omitted).text, plan_time,
-                repeat_command(request, cluster.name, {}, {"at", "scripts", "run-with"}).text},
-           .stall = ask_about_log(request, cluster.name).stall,
-           .extract_command = std::bind_front(extract_command, std::cref(request), cluster.name),
-           .secrets = invocations_like(start).backup.secrets},
+      .source = {.backup = request.backup,
+                 .point = request.point,
+                 .directory =
+                     directory.empty() ? "" : fs::absolute(directory).lexically_normal().string(),
+                 .other_backups = cluster.backup_directory,
+                 .current = current,
+                 .access = member_access(cluster),
+                 .wording = {repeat_command(request, cluster.name, {}, omitted).text, plan_time,
+                             repeat_command(request, cluster.name, {},
+                                            {"at", "scripts", "run-with"})
+                                 .text},
+                 .extract_command =
+                     std::bind_front(extract_command, std::cref(request), cluster.name),
+                 .secrets = invocations_like(start).backup.secrets},
       .plan = {.data_dir = cluster.data_dir,
                .is_data_dir_set = is_data_dir_set(cluster),
                .bump_revision = flags.bump_revision,
@@ -75,10 +84,43 @@ backup::PlanOrder order_plan(const BackupRequest& request, backup::Job& job,
                .endpoints = cluster.endpoints},
       .scripts = {.cluster = cluster.name,
                   .run_with = flags.run_with,
-                  .program_directory = os::program_path().parent_path().string(),
-                  .monitor_flags = flags.scripts.empty() ? std::nullopt : flags_for_monitor(start)},
-      .has_v2_data = v2 == membership::V2Store::kHasData,
-      .may_have_had_v2_data = v2 != membership::V2Store::kNotServed};
+                  .program_directory = os::program_path().parent_path().string()}};
+}
+
+backup::PlanOrder order_restore(const BackupRequest& request, backup::Job& job,
+                                const app::ClusterSettings& cluster) {
+  const auto current = find_members(job, request, cluster);
+  const auto v2 = current.has_answer ? ask_v2_store(cluster) : membership::V2Store::kUnknown;
+  auto order = basic_order(request, cluster, current, request.plan.scripts);
+  order.source.stall = ask_about_log(request, cluster.name).stall;
+  if (!request.plan.scripts.empty())
+    order.scripts.monitor_flags = flags_for_monitor(*request.start_up);
+  order.survey = std::bind_front(survey_endpoints, std::cref(cluster));
+  order.has_v2_data = v2 == membership::V2Store::kHasData;
+  order.may_have_had_v2_data = v2 != membership::V2Store::kNotServed;
+  return order;
+}
+
+// It opens no connection to the cluster or to the monitor.
+Result<backup::PlanOrder> order_rehearsal(const BackupRequest& request,
+                                          const app::ClusterSettings& cluster) {
+  const auto& flags = request.plan;
+  const auto& loaded = request.start_up->loaded;
+  // The certificates of a configuration file say nothing about the test hosts.
+  const bool uses_tls = loaded.flags.last("cacert") != nullptr ||
+                        loaded.flags.last("insecure-skip-tls-verify") != nullptr;
+  backup::CurrentMembers current{.members = cluster.known.members,
+                                 .revision = cluster.known.revision};
+  ETCDMON_TRY(current.wanted, backup::test_members({flags.test_hosts, uses_tls, flags.members}));
+  backup::RealCluster real;
+  if (!loaded.has_default_endpoint) real.add_endpoints(cluster.endpoints);
+  real.add_members(cluster.known.members);
+  if (const auto separate = real.require_separate(current.wanted); !separate)
+    return separate.error();
+  auto order = basic_order(request, cluster, current,
+                           flags.scripts.empty() ? unused_directory("rehearsal") : flags.scripts);
+  order.plan.rehearsal = std::move(real);
+  return order;
 }
 
 json text_value(const std::string& text) {
@@ -113,8 +155,9 @@ json to_json(const PlannedRestore& planned, const std::string& cluster, const fs
                           {"keys", each.keys ? json(*each.keys) : json()}});
   }
   const auto& plan = planned.plan;
-  const json scripts = {{"restore", (directory / backup::kRestoreScript).string()},
-                        {"rollback", (directory / backup::kRollbackScript).string()}};
+  const auto names = backup::script_names(plan);
+  const json scripts = {{"restore", (directory / names.restore).string()},
+                        {"rollback", (directory / names.rollback).string()}};
   return {{"cluster", cluster},
           {"backup", json::parse(to_json_text(planned.source.contents.record))},
           {"candidates", candidates},
@@ -165,17 +208,9 @@ void print_choice(const PlannedRestore& planned) {
   fmt::print("\nSteps:\n{}", backup::steps_in_words(plan));
 }
 
-// --scripts refuses a directory that is in use.
-std::string unused_directory(const std::string& name) {
-  auto path = name;
-  std::error_code failure;
-  for (int number = 2; fs::exists(path, failure); ++number)
-    path = fmt::format("{}-{}", name, number);
-  return path;
-}
-
 // The user's command with --scripts. A password is not repeated, and the script needs it too.
-void print_command_with_scripts(const BackupRequest& request, const std::string& cluster) {
+void print_command_with_scripts(const BackupRequest& request, const std::string& cluster,
+                                const backup::RestorePlan& plan) {
   auto [command, lacks_password] = repeat_command(request, cluster, request.backup, {"at"});
   // "10m" would be another time by then.
   if (request.point && request.point->time) command += " --at=" + exact_time(*request.point->time);
@@ -187,22 +222,26 @@ void print_command_with_scripts(const BackupRequest& request, const std::string&
       "back{}:\n  {} --scripts={}\n  {}\n",
       lacks_password ? ", export the password as ETCD_MONITOR_PASSWORD and run" : "", command,
       backup::shell_word(directory),
-      backup::shell_word(fmt::format("{}/{}", directory, backup::kRestoreScript)));
+      backup::shell_word(fmt::format("{}/{}", directory, backup::script_names(plan).restore)));
 }
 
-void print_scripts(const fs::path& directory) {
+void print_scripts(const backup::RestorePlan& plan, const fs::path& directory) {
   const auto script = [&directory](std::string_view name) {
     return backup::shell_word((directory / name).string());
   };
+  const auto names = backup::script_names(plan);
   fmt::print(
-      "\nTo run these steps (prompts before stopping etcd):\n  {}\n"
-      "To roll back to the old data afterwards:\n  {}\n",
-      script(backup::kRestoreScript), script(backup::kRollbackScript));
+      "\nTo run these steps (prompts before stopping etcd{}):\n  {}\nTo {} afterwards:\n  {}\n",
+      plan.rehearsal ? " on the test hosts" : "", script(names.restore),
+      plan.rehearsal ? "delete the data from the test hosts" : "roll back to the old data",
+      script(names.rollback));
 }
 
 Result<Exit> plan_one(const BackupRequest& request, backup::Job& job,
                       const app::ClusterSettings& cluster, json& all) {
-  const auto order = order_plan(request, job, cluster);
+  ETCDMON_TRY(const auto order, request.plan.test_hosts.empty()
+                                    ? order_restore(request, job, cluster)
+                                    : order_rehearsal(request, cluster));
   job.restart_timeout();
   ETCDMON_TRY(auto planned, backup::plan_restore(job, order));
   if (job.stop()) return job.check().error();
@@ -213,11 +252,11 @@ Result<Exit> plan_one(const BackupRequest& request, backup::Job& job,
   if (request.json) return Exit::kOk;
   print_choice(planned);
   if (planned.has_scripts) {
-    print_scripts(order.source.directory);
+    print_scripts(planned.plan, order.source.directory);
     return Exit::kOk;
   }
   if (backup::check_scriptable(planned.plan)) {
-    print_command_with_scripts(request, cluster.name);
+    print_command_with_scripts(request, cluster.name, planned.plan);
     fmt::print("\nThe rest of this plan is only needed to run the steps by hand.");
   }
   fmt::print("\n{}", backup::steps_to_paste(planned.plan));
