@@ -288,13 +288,13 @@ class PlanCase(MonitorCase):
         return hosts
 
     def count_packets_to(self, hosts: List[Host]) -> Callable[[], int]:
-        """Without those of connections that are open already."""
+        """TCP counts by its first packet: on this shared network, a client of any host may have one of these addresses."""
         addresses = ", ".join(address for each in hosts for address in (each.client, each.peer))
         subprocess.run(["nft", "-f", "-"], check=True, text=True, input=f"""table ip watch {{
             counter real {{ }}
             chain sent {{
                 type filter hook output priority 0
-                ip daddr {{ {addresses} }} tcp flags & syn == syn counter name real
+                ip daddr {{ {addresses} }} tcp flags & (syn | ack) == syn counter name real
                 ip daddr {{ {addresses} }} meta l4proto != tcp counter name real
             }}
         }}
