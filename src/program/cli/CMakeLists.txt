@@ -1,6 +1,17 @@
+# `config` prints the files for Prometheus and Grafana.
+file(GLOB shipped ${PROJECT_SOURCE_DIR}/deploy/prometheus/*-rules.yml ${PROJECT_SOURCE_DIR}/deploy/helm/etcd-monitor/files/grafana/*.json)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${shipped})
+foreach(path IN LISTS shipped)
+  get_filename_component(name ${path} NAME)
+  file(READ ${path} text)
+  string(APPEND ETCDMON_SHIPPED_FILES "  if (name == \"${name}\") return R\"file(${text})file\";\n")
+endforeach()
+configure_file(start/shipped_texts.cpp.in shipped_texts.cpp @ONLY)
+
 set(ETCDMON_TOGETHER ON)
 # The layers give `cli` everything, so it names what it links.
 etcdmon_module(cli COLD
+  GENERATED ${CMAKE_CURRENT_BINARY_DIR}/shipped_texts.cpp
   EXCEPT "^main\\.cpp$"
   LIBS etcdmon_app etcdmon_startup etcdmon_top etcdmon_openapi etcdmon_ctl etcdmon_membership etcdmon_launcher etcdmon_wire nlohmann_json::nlohmann_json ZLIB::ZLIB)
 
