@@ -194,7 +194,15 @@ class Secured(Terminal):
         watcher = "--user=etcd-monitor --password-file=password"
         self.type(f'{init} {watcher} --privileged-user=root  # exit code 2: "requires --privileged-password-file"')
         self.type(f'{init} {watcher} --privileged-user=root --privileged-password-file=password  # exit code 1: "The password of root is wrong"')
-        self.type(f'{init} {watcher} -o json  # "every backup will fail"')
+        printed = self.type(f'{init} {watcher} -o json  # "every backup will fail"')
+        add = re.findall(r"run `(etcd-monitor config init .*)`", printed)[0]
+        self.type(add.replace("NAME", "etcd-monitor").replace("FILE", "password") + '  # exit code 1: "could not use the root role"')
+        add = add.replace("NAME", "root").replace("FILE", "root-password")
+        self.type(f'{add}  # "Added the privileged user root"')
+        self.type(f'{add}  # exit code 1: "already has the privileged user root"')
+        self.type(f'etcd-monitor backup now  # "saved {self.folder}/backups/"')
+        self.type('etcd-monitor bench --duration=1s --force  # exit code 3: "add --user=root"')
+        self.type("etcd-monitor bench write --benchmark-ops=10 --force --user=root --password-file=root-password")
         for login in (f"{watcher} --privileged-user=root --privileged-password-file=root-password", "--user=root --password-file=root-password"):
             self.assertNotIn("will fail", self.type(f"{init} {login} --force"))
             self.assertNotIn("planted-root", (self.folder / "config.yaml").read_text())

@@ -7,6 +7,7 @@
 
 #include "app/cluster_options.hpp"
 #include "base/connection_fix.hpp"
+#include "base/shell_word.hpp"
 #include "base/units.hpp"
 #include "bench/benchmark.hpp"
 #include "bench/report/preset.hpp"
@@ -138,6 +139,19 @@ std::string_view connection_fix_of(const model::Observation& seen) {
   return {};
 }
 
+// The benchmark does not use the privileged login unasked: its mistakes could change any key.
+std::string describe_missing_permission(const app::ClusterSettings& cluster,
+                                        const std::string& prefix) {
+  auto text =
+      fmt::format("{} needs read and write permission for {}.",
+                  cluster.user.empty() ? "The benchmark" : "The user " + cluster.user, prefix);
+  if (cluster.privileged.user.empty()) return text + " Grant it, or pass another --user.";
+  return fmt::format(
+      "{} To run as the privileged user of the configuration, add --user={} and its "
+      "--password-file.",
+      text, shell_word(cluster.privileged.user));
+}
+
 Result<bench::report::BenchmarkRecord> inspect_and_run(const app::Settings& settings,
                                                        const app::ClusterSettings& cluster,
                                                        bench::BenchmarkPlan plan,
@@ -145,11 +159,14 @@ Result<bench::report::BenchmarkRecord> inspect_and_run(const app::Settings& sett
                                                        bench::BenchmarkMessages& messages) {
   ETCDMON_TRY(plan.cluster, inspect_cluster(settings, cluster, hooks.stop, messages.warnings));
   const auto view = plan.cluster;
+  const auto prefix = plan.spec.prefix;
   const auto set = set_connection(plan.spec, cluster, *view);
   auto record = set ? bench::run_benchmark(std::move(plan), hooks, messages) : set.error();
   if (record) return record;
   auto error = std::move(record).error();
-  auto fix = connection_fix(error.message);
+  std::string fix(connection_fix(error.message));
+  if (fix.empty() && error.code == ErrorCode::kPermissionDenied)
+    fix = describe_missing_permission(cluster, prefix);
   if (fix.empty()) fix = connection_fix_of(view->observation);
   if (!fix.empty()) error.message += fmt::format("\n{}", fix);
   return error;

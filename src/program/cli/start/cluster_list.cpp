@@ -146,6 +146,62 @@ std::optional<std::string> with_cluster_in_utf8(const std::string& text,
   return std::nullopt;
 }
 
+std::string name_in_entry(const config::Node& cluster) {
+  const auto* const name = cluster.find("name");
+  return name == nullptr ? app::ClusterSettings().name : name->text;
+}
+
+std::optional<std::string> with_setting_in_utf8(const std::string& text, std::string_view name,
+                                                const config::Node& setting) {
+  auto expected = config::parse_yaml(text);
+  auto* const list = expected ? normalise_cluster_list(*expected) : nullptr;
+  if (list == nullptr) return std::nullopt;
+  const auto entry = std::ranges::find(list->children, name, name_in_entry);
+  if (entry == list->children.end() || entry->children.empty()) return std::nullopt;
+  const auto last_key = static_cast<std::size_t>(entry->children.back().line - 1);
+  entry->set(setting.key, setting);
+  const auto is_right = [&expected](const std::string& candidate) {
+    auto parsed = config::parse_yaml(candidate);
+    return parsed && normalise_cluster_list(*parsed) != nullptr &&
+           has_same_values(*parsed, *expected);
+  };
+  const auto lines = yaml_lines_of(text);
+  if (last_key >= lines.size()) return std::nullopt;
+  const auto value = flow_entry_of(setting);
+  const auto column = lines[last_key].find_first_not_of(" -");
+  const auto newline =
+      lines.front().substr(std::min(lines.front().find_first_of("\r\n"), lines.front().size()));
+  std::size_t start = 0;
+  for (std::size_t i = 0; i < last_key; ++i) start += lines[i].size();
+  // The parser does not say where the last value ends, but it can tell which place is right.
+  for (auto i = last_key, at = start; i < lines.size(); ++i) {
+    if (i > last_key && has_yaml_content(lines[i]) && yaml_indent_of(lines[i]) < column) break;
+    at += lines[i].size();
+    auto block = text;
+    block.insert(at, fmt::format("{}{:{}}{}: {}{}", lines[i].ends_with(newline) ? "" : newline, "",
+                                 column, setting.key, value, newline));
+    if (is_right(block)) return block;
+  }
+  for (auto at = text.find('}', start); at != std::string::npos; at = text.find('}', at + 1)) {
+    for (const auto* const separator : {", ", ""}) {
+      auto flow = text;
+      flow.insert(at, fmt::format("{}\"{}\": {}", separator, setting.key, value));
+      if (is_right(flow)) return flow;
+    }
+  }
+  return std::nullopt;
+}
+
+// `edit` gets and returns UTF-8.
+template <class Edit>
+std::optional<std::string> edit_marked(std::string_view file, const Edit& edit) {
+  const auto text = config::decode_marked(file);
+  auto edited = edit(text);
+  // Windows PowerShell needs the byte-order mark to read UTF-8.
+  if (edited && text != file) edited->insert(0, "\xEF\xBB\xBF");
+  return edited;
+}
+
 }  // namespace
 
 std::vector<std::string> cluster_names_in(std::string_view file) {
@@ -153,19 +209,19 @@ std::vector<std::string> cluster_names_in(std::string_view file) {
   auto root = config::parse_yaml(file);
   const auto* const list = root ? normalise_cluster_list(*root) : nullptr;
   if (list == nullptr) return names;
-  for (const auto& cluster : list->children) {
-    const auto* const name = cluster.find("name");
-    names.push_back(name == nullptr ? app::ClusterSettings().name : name->text);
-  }
+  for (const auto& cluster : list->children) names.push_back(name_in_entry(cluster));
   return names;
 }
 
 std::optional<std::string> with_added_cluster(std::string_view file, const config::Node& cluster) {
-  const auto text = config::decode_marked(file);
-  auto extended = with_cluster_in_utf8(text, cluster);
-  // Windows PowerShell needs the byte-order mark to read UTF-8.
-  if (extended && text != file) extended->insert(0, "\xEF\xBB\xBF");
-  return extended;
+  return edit_marked(file,
+                     [&](const std::string& text) { return with_cluster_in_utf8(text, cluster); });
+}
+
+std::optional<std::string> with_cluster_setting(std::string_view file, std::string_view name,
+                                                const config::Node& setting) {
+  return edit_marked(
+      file, [&](const std::string& text) { return with_setting_in_utf8(text, name, setting); });
 }
 
 }  // namespace etcdmon::cli

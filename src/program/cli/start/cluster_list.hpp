@@ -18,4 +18,8 @@ std::vector<std::string> cluster_names_in(std::string_view file);
 /// insertion gives exactly the old settings and the new cluster.
 std::optional<std::string> with_added_cluster(std::string_view file, const config::Node& cluster);
 
+/// The same for one more key in the entry of the cluster `name`. `setting` has that key.
+std::optional<std::string> with_cluster_setting(std::string_view file, std::string_view name,
+                                                const config::Node& setting);
+
 }  // namespace etcdmon::cli

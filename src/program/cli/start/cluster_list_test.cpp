@@ -56,6 +56,32 @@ TEST(ClusterList, GetsAnEntryAndKeepsEverythingElse) {
     EXPECT_EQ(with_added_cluster(each.before, staging_section()), each.after) << each.name;
 }
 
+TEST(ClusterList, GivesOneEntryAnotherKey) {
+  auto login = config::Node::map();
+  login.key = "privileged";
+  login.set("user", config::Node::text_of("root"));
+  const std::string line = R"(privileged: {"user": "root"})";
+  const std::string flow = R"(, "privileged": {"user": "root"})";
+  const struct {
+    std::string before;
+    std::optional<std::string> after;
+  } cases[] = {
+      {"clusters:\n  - name: a  # ours\n  - name: b\n",
+       "clusters:\n  - name: a  # ours\n    " + line + "\n  - name: b\n"},
+      {"clusters:\r\n- name: b\r\n- name: a\r\n  endpoints:\r\n  - x\r\n  - y",
+       "clusters:\r\n- name: b\r\n- name: a\r\n  endpoints:\r\n  - x\r\n  - y\r\n  " + line +
+           "\r\n"},
+      {"etcd:\n  name: a\n  tls:\n    ca_file: c\n\n# The API\napi: {}\n",
+       "etcd:\n  name: a\n  tls:\n    ca_file: c\n  " + line + "\n\n# The API\napi: {}\n"},
+      {"clusters: [{name: b}, {name: a, tls: {}}]\n",
+       "clusters: [{name: b}, {name: a, tls: {}" + flow + "}]\n"},
+      {"clusters:\n  - &a {name: a}\n  - <<: *a\n    name: b\n", std::nullopt},
+      {"clusters:\n  - name: b\n", std::nullopt},
+  };
+  for (const auto& each : cases)
+    EXPECT_EQ(with_cluster_setting(each.before, "a", login), each.after) << each.before;
+}
+
 TEST(ClusterList, IsNotChangedIfOtherSettingsWouldChange) {
   for (const auto* const text :
        {"", "api: {}\n", "clusters: [", "clusters: 1\n", "etcd: {endpoints: [a]}\n",

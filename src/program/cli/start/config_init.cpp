@@ -6,7 +6,6 @@
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
-#include <list>
 #include <utility>
 
 #include <fmt/format.h>
@@ -18,14 +17,13 @@
 #include "cli/start/cluster_list.hpp"
 #include "cli/start/etcdctl_variables.hpp"
 #include "cli/start/existing_config.hpp"
+#include "cli/start/initial_config.hpp"
 #include "cli/status/check.hpp"
 #include "cli/target/census.hpp"
+#include "cli/target/chosen_cluster.hpp"
 #include "cli/target/inspection.hpp"
-#include "config/describe.hpp"
-#include "config/secret_text.hpp"
 #include "config/yaml.hpp"
 #include "distribution/local_member.hpp"
-#include "distribution/presets.hpp"
 #include "model/texts.hpp"
 #include "os/process.hpp"
 #include "os/temporary_file.hpp"
@@ -33,189 +31,6 @@
 namespace etcdmon::cli {
 
 namespace {
-
-/// A channel that needs one setting only, which is a secret.
-struct SimpleChannel {
-  const char* name;
-  const char* key;
-  const char* value;
-  const char* doc;
-};
-
-constexpr auto kSimpleChannels = std::to_array<SimpleChannel>({
-    {"slack", "webhook_url", "URL", "Send alerts to this Slack webhook."},
-    {"teams", "webhook_url", "URL", "Send alerts to this Microsoft Teams workflow."},
-    {"discord", "webhook_url", "URL", "Send alerts to this Discord webhook."},
-    {"mattermost", "webhook_url", "URL", "Send alerts to this Mattermost webhook."},
-    {"pagerduty", "routing_key", "key", "Send alerts to PagerDuty, with this integration key."},
-    {"opsgenie", "api_key", "key", "Send alerts to Opsgenie, with this API key."},
-    {"ntfy", "topic", "topic", "Send alerts to this ntfy.sh topic."},
-    {"webhook", "url", "URL", "Post alerts as JSON to this URL."},
-});
-
-constexpr std::string_view kChannelExample = R"(# alerts:
-#   slack:
-#     enabled: true
-#     webhook_url: https://hooks.slack.com/services/...
-)";
-
-struct InitOptions : PrintOptions {
-  struct ChannelFlag : TextFlag {
-    ChannelFlag(Options& owner, const SimpleChannel& simple)
-        : TextFlag(owner, {simple.name, simple.value, simple.doc, "", "", "Channels"}),
-          channel(simple) {}
-    SimpleChannel channel;
-  };
-
-  SettingsFlags connection{*this, {"Connection"}};
-  SettingsFlags monitor{*this,
-                        {"backup-directory", "backup-etcd-dir", "storage-directory", "api-host"}};
-  TextFlag privileged_user{*this,
-                           {"privileged-user", "name",
-                            "An etcd user with the root role, for backups and repairs. Not needed "
-                            "if --user has that role."}};
-  TextFlag privileged_password_file{*this,
-                                    {"privileged-password-file", "file",
-                                     "File that contains the password of --privileged-user."}};
-  Switch force{*this, "force", "Replace the whole file, and write it even if the test fails."};
-  std::list<ChannelFlag> channels;
-
-  InitOptions() {
-    for (const auto& channel : kSimpleChannels) channels.emplace_back(*this, channel);
-  }
-
-  Words main_flags() const override {
-    auto names = PrintOptions::main_flags();
-    for (const auto* const rare : {"storage-directory", "backup-etcd-dir"}) std::erase(names, rare);
-    return names;
-  }
-
-  void check(Issues& issues) override {
-    if (privileged_user && !privileged_password_file)
-      issues.push_back(privileged_user.issue("requires --privileged-password-file"));
-    if (privileged_password_file && !privileged_user)
-      issues.push_back(privileged_password_file.issue("requires --privileged-user"));
-  }
-
-  void adjust(app::LoadRequest& request) const override {
-    std::ranges::move(import_etcdctl_variables(given, request.environment),
-                      std::back_inserter(request.arguments));
-    request.arguments.emplace_back(kNoConfigFile);  // it is written, not read
-  }
-};
-
-// The monitor may be started in another directory.
-config::Node absolute_path_node(const std::string& path) {
-  std::error_code ignored;
-  return config::Node::text_of(
-      std::filesystem::absolute(path, ignored).lexically_normal().string());
-}
-
-config::Node without_defaults(const config::Node& section, const config::Node& defaults) {
-  auto changed = config::Node::map();
-  for (const auto& option : section.children) {
-    const auto& usual = *defaults.find(option.key);
-    if (option == usual) continue;
-    const bool is_section = option.kind == config::Node::Kind::kMap;
-    changed.set(option.key, is_section                      ? without_defaults(option, usual)
-                            : option.key.ends_with("_file") ? absolute_path_node(option.text)
-                                                            : option);
-  }
-  return changed;
-}
-
-config::Node initial_cluster_section(const InitOptions& options, app::ClusterSettings cluster) {
-  const auto& start = options.start;
-  const auto& flags = start.loaded.flags;
-  const auto file = flag_else_variable(flags, "password-file", start.request.environment,
-                                       "ETCD_MONITOR_PASSWORD_FILE");
-  const auto in_file = file.empty() ? Result<std::string>("") : config::read_file(file);
-  // A password flag overrides the variable, and a pipe cannot be read again.
-  const bool keeps_file =
-      !cluster.password.empty() && in_file && config::decode_secret(*in_file) == cluster.password;
-  if (keeps_file) cluster.password = {};
-  app::ClusterSettings defaults;
-  defaults.name.clear();
-  if (const auto* const preset = distribution::find_preset(cluster.distribution))
-    defaults.metrics_url = preset->metrics_url;
-  auto section =
-      without_defaults(config::dump(cluster, config::Secrets::kShown), config::dump(defaults));
-  if (keeps_file) section.set("password_file", absolute_path_node(file));
-  if (options.privileged_user) {
-    auto login = config::Node::map();
-    login.set("user", config::Node::text_of(*options.privileged_user));
-    login.set("password_file", absolute_path_node(options.privileged_password_file.text()));
-    section.set("privileged", std::move(login));
-  }
-  return section;
-}
-
-config::Node initial_channels(const InitOptions& options) {
-  auto channels = config::Node::map();
-  for (const auto& value : options.channels) {
-    if (!value) continue;
-    const auto& channel = value.channel;
-    auto section = config::Node::map();
-    section.set("enabled", config::Node::boolean(true));
-    if (value->starts_with('@')) {
-      section.set(fmt::format("{}_file", channel.key), absolute_path_node(value->substr(1)));
-    } else {
-      section.set(channel.key, config::Node::text_of(*value));
-    }
-    channels.set(channel.name, std::move(section));
-  }
-  return channels;
-}
-
-void add_monitor_sections(const app::Settings& settings, config::Node& root) {
-  const auto section_with = [](const char* key, config::Node value) {
-    auto section = config::Node::map();
-    section.set(key, std::move(value));
-    return section;
-  };
-  if (settings.api.host != app::Settings().api.host)
-    root.set("api", section_with("host", config::Node::text_of(settings.api.host)));
-  if (!settings.storage.directory.empty())
-    root.set("storage", section_with("directory", absolute_path_node(settings.storage.directory)));
-  auto backup = config::Node::map();
-  if (!settings.backup.directory.empty())
-    backup.set("directory", absolute_path_node(settings.backup.directory));
-  auto programs = config::Node::list();
-  for (const auto& path : settings.backup.verify.etcd_dir) programs.add(absolute_path_node(path));
-  if (!programs.children.empty()) backup.set("verify", section_with("etcd_dir", programs));
-  if (!backup.children.empty()) root.set("backup", std::move(backup));
-}
-
-std::string initial_configuration(const InitOptions& options, const app::ClusterSettings& cluster,
-                                  const config::Node& channels) {
-  auto clusters = config::Node::list();
-  clusters.add(initial_cluster_section(options, cluster));
-  auto root = config::Node::map();
-  root.set("clusters", std::move(clusters));
-  add_monitor_sections(options.settings(), root);
-  if (!channels.children.empty()) root.set("alerts", channels);
-  return fmt::format("# `etcd-monitor config docs` describes every key.\n{}{}",
-                     config::to_yaml(root), channels.children.empty() ? kChannelExample : "");
-}
-
-// Loads the text as the monitor will, so that the test is one of the file and not of the flags.
-app::Loaded load_initial_configuration(const std::string& text) {
-  auto loaded = app::load_settings(
-      {.arguments = {}, .environment = {}, .read_file = [&text](const std::string& path) {
-         return path == app::kDefaultConfigFile ? Result<std::string>(text)
-                                                : config::read_file(path);
-       }});
-  // The user has typed flags, and has not seen the file.
-  for (auto& issue : loaded.issues) {
-    issue.origin = {};
-    if (issue.path.ends_with("privileged.password_file")) issue.path = "--privileged-password-file";
-    for (const auto& channel : kSimpleChannels) {
-      if (issue.path.starts_with(fmt::format("alerts.{}.", channel.name)))
-        issue.path = fmt::format("--{}", channel.name);
-    }
-  }
-  return loaded;
-}
 
 // Null if the cluster cannot be observed.
 model::ClusterViewPtr observe_tested_cluster(const app::Settings& settings) {
@@ -347,8 +162,7 @@ Result<void> refuse_to_replace(const std::string& path, const std::string& text,
   return command_error(
       "{} exists; use --force to replace the whole file, {}or --config=FILE to write a different "
       "file",
-      path,
-      cluster_names_in(content).empty() ? "" : "a new --cluster-name to add a cluster to it, ");
+      path, cluster_names_in(content).empty() ? "" : "a new --cluster to add a cluster to it, ");
 }
 
 // Only the file's owner can read it, so the next commands need sudo if this one did.
@@ -382,10 +196,13 @@ void print_steps_after_init(const std::string& path, const config::Node& channel
   fmt::print("Then check that everything works:\n    {} doctor{}\n", program, flag);
 }
 
-void warn_about_failing_backups(std::string_view fix) {
+void warn_about_failing_backups(const std::string& path, const std::string& cluster) {
   // This warning must be the last line, also in a pipe.
   std::fflush(stdout);
-  print_warning("every backup will fail without a login that has the root role: {}", fix);
+  print_warning(
+      "every backup will fail without a login that has the root role: run `{} config init{} "
+      "--cluster={} --privileged-user=NAME --privileged-password-file=FILE`",
+      program_as_typed(), config_flag_for(path), shell_word(cluster));
 }
 
 struct TestedConnection {
@@ -413,13 +230,19 @@ Result<TestedConnection> test_connection(const InitOptions& options, const app::
   return result;
 }
 
+// Empty: the user has not named one.
+std::string named_cluster(const InitOptions& options) {
+  if (options.cluster) return *options.cluster;
+  return flag_else_variable(options.given, "cluster-name", options.start.request.environment,
+                            "ETCD_MONITOR_CLUSTER_NAME");
+}
+
 // The file at `path`, if the user has named a cluster that it lacks. That includes an invalid file,
 // whose errors are more useful than the advice to replace it.
 Result<std::optional<ExistingConfig>> config_to_extend(const InitOptions& options,
                                                        const std::string& path) {
   const auto& environment = options.start.request.environment;
-  const auto name =
-      flag_else_variable(options.given, "cluster-name", environment, "ETCD_MONITOR_CLUSTER_NAME");
+  const auto name = named_cluster(options);
   std::error_code ignored;
   if (options.force || name.empty() || !std::filesystem::is_regular_file(path, ignored))
     return std::nullopt;
@@ -454,19 +277,55 @@ Result<void> refuse_shared_settings(const InitOptions& options, const ExistingCo
   return {};
 }
 
-void print_steps_after_adding(const ExistingConfig& file, const std::string& name) {
-  fmt::print("\nAdded {} to {}.\n", name, file.path());
-  if (const auto& others = file.settings().clusters; others.size() == 1) {
-    fmt::print(
-        "Commands for one cluster now need its name: --cluster={0} (ctl: --cluster-name={0}).\n",
-        others.front().name);
-  }
+void print_how_to_apply(const ExistingConfig& file) {
   if (file.path() == app::kServiceConfigFile)
     fmt::print("Apply the change:\n    {} service apply\n", program_as_typed());
   else
     fmt::print("Restart the monitor to apply the change.\n");
   fmt::print("Then check that everything works:\n    {} doctor{}\n", program_as_typed(),
              config_flag_for(file.path()));
+}
+
+void print_steps_after_adding(const ExistingConfig& file, const std::string& name) {
+  fmt::print("\nAdded {} to {}.\n", name, file.path());
+  if (const auto& others = file.settings().clusters; others.size() == 1)
+    fmt::print("Commands for one cluster now need its name: --cluster={}.\n", others.front().name);
+  print_how_to_apply(file);
+}
+
+// Whether the flags say nothing but the privileged user, and where it belongs.
+bool names_only_privileged_user(const InitOptions& options) {
+  constexpr auto kAllowed = std::to_array<std::string_view>(
+      {"config", "cluster", "cluster-name", "privileged-user", "privileged-password-file", "w"});
+  return options.privileged_user &&
+         std::ranges::all_of(options.given.values, [&kAllowed](const auto& flag) {
+           return std::ranges::count(kAllowed, flag.name) > 0;
+         });
+}
+
+Result<Exit> add_privileged_user(const InitOptions& options, const ExistingConfig& file) {
+  if (const auto valid = file.check_validity(); !valid) return valid.error();
+  const auto named = named_cluster(options);
+  ETCDMON_TRY(const auto* const cluster,
+              find_cluster(file.settings(), named.empty() ? nullptr : &named));
+  if (const auto& user = cluster->privileged.user; !user.empty()) {
+    return command_error("{} already has the privileged user {}; to change it, edit {}",
+                         cluster->name, user, file.path());
+  }
+  const auto login = privileged_section(options);
+  ETCDMON_TRY(const auto settings, file.settings_with(cluster->name, login));
+  ETCDMON_TRY(const auto tested,
+              check_permissions(settings, kCheckTimeout, options.output.is_json()));
+  if (tested.exit != Exit::kOk || tested.lacks_root) {
+    return command_error("{} could not use the root role, so {} was not changed",
+                         *options.privileged_user, file.path());
+  }
+  if (const auto added = file.add(cluster->name, login); !added) return added.error();
+  if (options.output.is_json()) return Exit::kOk;
+  fmt::print("\nAdded the privileged user {} to {} in {}.\n", *options.privileged_user,
+             cluster->name, file.path());
+  print_how_to_apply(file);
+  return Exit::kOk;
 }
 
 Result<Exit> add_cluster_to_config(const InitOptions& options, const ExistingConfig& file,
@@ -490,7 +349,7 @@ Result<Exit> add_cluster_to_config(const InitOptions& options, const ExistingCon
         format_duration(shared), format_duration(longest));
   }
   if (tested.lacks_root && settings.backup.is_configured())
-    warn_about_failing_backups(fmt::format("add `privileged` to {} in the file", cluster.name));
+    warn_about_failing_backups(file.path(), cluster.name);
   return Exit::kOk;
 }
 
@@ -498,6 +357,12 @@ Result<Exit> write_initial_configuration(const InitOptions& options) {
   auto path = flag_else_variable(options.given, "config", options.start.request.environment,
                                  "ETCD_MONITOR_CONFIG");
   if (path.empty()) path = app::kDefaultConfigFile;
+  if (names_only_privileged_user(options)) {
+    if (auto present = config::read_file(path)) {
+      return add_privileged_user(
+          options, ExistingConfig(path, *std::move(present), options.start.request.environment));
+    }
+  }
   const auto channels = initial_channels(options);
   auto cluster = options.settings().clusters.front();
   if (auto others = endpoints_beside_default(options.start); !others.empty()) {
@@ -524,11 +389,8 @@ Result<Exit> write_initial_configuration(const InitOptions& options) {
   if (!written) return written.error();
   if (!options.output.is_json())
     print_steps_after_init(path, channels, loaded.settings.backup.is_configured());
-  if (tested.lacks_root && !loaded.settings.backup.directory.empty()) {
-    warn_about_failing_backups(
-        "run this command again with --force, --privileged-user=NAME and "
-        "--privileged-password-file=FILE");
-  }
+  if (tested.lacks_root && !loaded.settings.backup.directory.empty())
+    warn_about_failing_backups(path, cluster.name);
   return Exit::kOk;
 }
 
@@ -543,13 +405,14 @@ Command config_init_command() {
           "Tests the connection to etcd, then writes the settings and all members that it can "
           "reach to ./config.yaml, or to --config. The file is readable only by its owner. Channel "
           "flags also accept @FILE, which keeps the secret in that file.\n\nIf the file exists, a "
-          "new --cluster-name adds that cluster to it.\n\nWithout --endpoints, "
+          "new --cluster adds that cluster to it, and --privileged-user alone gives an existing "
+          "cluster that user.\n\nWithout --endpoints, "
           "it uses the ETCDCTL_* variables, or else the etcd of kubeadm, Kubespray, k3s or RKE2 on "
           "this host, which requires root.\n\nExit code 0: written; 1: the test failed, or the "
           "file "
           "exists or cannot be written; 2: invalid flags.",
       .examples =
-          "  etcd-monitor config init --cluster-name=prod --config=/etc/etcd-monitor/config.yaml\n"
+          "  etcd-monitor config init --cluster=prod --config=/etc/etcd-monitor/config.yaml\n"
           "  etcd-monitor config init --endpoints=etcd1:2379 --backup-directory=backups \\\n"
           "      --slack=https://hooks.slack.com/services/...\n"
           "  etcd-monitor config init --endpoints=https://etcd1:2379 --cacert=ca.crt "

@@ -95,10 +95,14 @@ bool ExistingConfig::includes(const config::Node& section) const {
   return present != nullptr && includes_settings(*present, section);
 }
 
+Result<void> ExistingConfig::check_validity() const {
+  if (loaded_.issues.empty()) return {};
+  return usage_error("{} is invalid, and was not changed:\n{}", path_,
+                     config::to_string(loaded_.issues));
+}
+
 Result<std::string> ExistingConfig::text_with(const config::Node& cluster) const {
-  if (!loaded_.issues.empty())
-    return usage_error("{} is invalid, and was not changed:\n{}", path_,
-                       config::to_string(loaded_.issues));
+  if (const auto valid = check_validity(); !valid) return valid.error();
   if (cluster.find("password") != nullptr && is_readable_by_all(path_))
     return command_error(
         "all users can read {}, so it must not get a password; use --password-file", path_);
@@ -131,6 +135,35 @@ Result<app::Settings> ExistingConfig::settings_with(const config::Node& cluster)
 Result<void> ExistingConfig::add(const config::Node& cluster) const {
   if (const auto valid = settings_with(cluster); !valid) return valid.error();
   ETCDMON_TRY(const auto text, text_with(cluster));
+  return write(text);
+}
+
+Result<std::string> ExistingConfig::text_with(const std::string& name,
+                                              const config::Node& setting) const {
+  if (const auto valid = check_validity(); !valid) return valid.error();
+  auto text = with_cluster_setting(text_, name, setting);
+  if (text) return *std::move(text);
+  return command_error("cannot change only {} in the layout of {}; add `{}` to it yourself", name,
+                       path_, setting.key);
+}
+
+Result<app::Settings> ExistingConfig::settings_with(const std::string& name,
+                                                    const config::Node& setting) const {
+  ETCDMON_TRY(const auto text, text_with(name, setting));
+  auto extended = load(text);
+  if (!extended.issues.empty())
+    return usage_error("{} would be invalid with `{}`, and was not changed:\n{}", path_,
+                       setting.key, config::to_string(extended.issues));
+  std::erase_if(extended.settings.clusters, [&name](const auto& one) { return one.name != name; });
+  return std::move(extended.settings);
+}
+
+Result<void> ExistingConfig::add(const std::string& name, const config::Node& setting) const {
+  ETCDMON_TRY(const auto text, text_with(name, setting));
+  return write(text);
+}
+
+Result<void> ExistingConfig::write(const std::string& text) const {
   if (config::read_file(path_).value_or("") != text_)
     return command_error("{} was edited during the test; run this command again", path_);
   if (const auto error = overwrite_in_place(path_, text_, text))

@@ -1,4 +1,4 @@
-// cli/start/existing_config.hpp: a configuration file to which `config init` adds a cluster.
+// cli/start/existing_config.hpp: a configuration file that `config init` extends.
 #pragma once
 
 #include <string>
@@ -22,6 +22,7 @@ class ExistingConfig {
   ExistingConfig(std::string path, std::string text, config::Environment environment);
 
   const std::string& path() const { return path_; }
+  Result<void> check_validity() const;
   /// Of the file as it is.
   const app::Settings& settings() const { return loaded_.settings; }
   /// Whether the file has the values of this top-level section.
@@ -34,7 +35,13 @@ class ExistingConfig {
   /// file has changed since it was read, or cannot be written.
   Result<void> add(const config::Node& cluster) const;
 
+  /// The same for one more key of the cluster `name`; the settings have only that cluster.
+  Result<app::Settings> settings_with(const std::string& name, const config::Node& setting) const;
+  Result<void> add(const std::string& name, const config::Node& setting) const;
+
  private:
+  Result<void> write(const std::string& text) const;
+  Result<std::string> text_with(const std::string& name, const config::Node& setting) const;
   app::Loaded load(const std::string& text) const;
   Result<std::string> text_with(const config::Node& cluster) const;
 
