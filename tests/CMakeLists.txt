@@ -1,4 +1,4 @@
-foreach(part kit lint taskmaster toolchain scenarios week replay matrix start guide recipes integration chaos e2e calibration perf)
+foreach(part kit lint taskmaster toolchain scenarios week replay matrix careless start guide recipes integration chaos e2e calibration perf)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt)
     add_subdirectory(${part})
   endif()

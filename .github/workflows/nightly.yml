@@ -43,6 +43,7 @@ jobs:
           retention-days: 14
           path: |
             build/*/Testing/Temporary/LastTest.log
+            build/careless/
             build/coverage/report/
             build/fuzz/crashes/
             build/matrix/

@@ -3,7 +3,7 @@
 #   On a bare Debian 12 with two cores, a part installs and builds what it needs, and runs, in less than an hour (`windows` and `arm64`: two). It needs root.
 #   A part stops at its first failed command. The other parts still run, and a table at the end shows the results.
 #   These variables shorten a run; the values are the defaults:
-#     ETCDMON_SEEDS=200  ETCDMON_SEQUENCES=30000  ETCDMON_FAULTS_MINUTES=30  FUZZ_SECONDS=600  CONTROL_MINUTES=45  PERF_FLAGS= (or --quick)
+#     ETCDMON_SEEDS=200  ETCDMON_ACCIDENTS=300  ETCDMON_SEQUENCES=30000  ETCDMON_FAULTS_MINUTES=30  FUZZ_SECONDS=600  CONTROL_MINUTES=45  PERF_FLAGS= (or --quick)
 #   etcd 3.6 and 3.7 come from ETCDMON_ETCD_DIR. Without it, their official releases are downloaded into .deps/etcd.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
@@ -22,6 +22,7 @@ faults        repairs during random faults
 calibration   the twenty metrics against independent measurements, on etcd 3.4 to 3.7
 explain       the diagnosis of real incidents
 score         how often the messages, `status`, incidents and `explain` name the true cause of random faults
+careless      an operator pastes every printed command after random accidents, and nothing is lost
 on-call       the notifications of a week on real clusters, and of an upgrade during incidents
 undelete      `ctl undelete` of a namespace, a definition and a Helm release on real Kubernetes
 deletions     a deleted namespace is saved on real Kubernetes, churn is not reported, and a write loop is named
@@ -164,6 +165,11 @@ run_part() {
       scripts/fetch/get-etcd-3.5.sh
       build_program
       /usr/bin/python3 -B tests/matrix/score.py --program "$program"
+      ;;
+    careless)
+      scripts/fetch/get-etcd-3.5.sh
+      build_program
+      tests/careless/run.py "$program" --random "${ETCDMON_ACCIDENTS:-300}"
       ;;
     on-call)
       prepare_clusters

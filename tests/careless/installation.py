@@ -1,0 +1,221 @@
+"""The servers of a seed: etcd as a service on hosts of its own, and the product on the operator's host."""
+
+import json
+import shlex
+from contextlib import suppress
+from types import SimpleNamespace
+
+from deployments import DATA_DIR, Deployment, Member
+from deployments.plain import JOURNALCTL
+from rig.clients import Client, Failed, decode, encode
+from rig.host import Host
+from rig.monitor import CONFIG, WEBHOOK_PORT
+from rig.network import PREFIX, Network
+from rig.versions import Etcd
+from rig.waiting import RigError, poll, require
+
+from careless import sandbox
+
+PATIENCE = 60
+PAUSE = 0.05
+EVERYTHING = {"key": encode("\0"), "range_end": encode("\0")}
+HOME = "/var/lib/operator"
+VARIABLES = "/etc/default/etcd"
+
+SYSTEMCTL = f"""#!/bin/sh
+for word; do case $word in -*) ;; *) [ -z "$verb" ] && verb=$word || unit=$word ;; esac; done
+[ "$verb" != daemon-reload ] || exit 0
+[ "${{unit%.service}}" = etcd ] || {{ echo "Unit $unit.service not found." >&2; exit 5; }}
+runs() {{ grep -qs '^State:.[^Z]' "/proc/$(cat /run/etcd.pid)/status"; }}
+stop() {{ ! runs || kill -KILL "$(cat /run/etcd.pid)"; while runs; do sleep 0.02; done; }}
+start() {{ runs || {{ setsid sh /run/etcd.sh </dev/null >>/var/log/etcd.log 2>&1 & echo $! >/run/etcd.pid; }}; }}
+case $verb in
+  start) start ;;
+  stop) stop ;;
+  restart) stop; start ;;
+  status | is-active) runs && echo active || {{ echo inactive; exit 3; }} ;;
+  cat) cat /run/etcd.sh ;;
+  show) case $2 in
+    *=LoadState) echo loaded ;;
+    *=ActiveState) runs && echo active || echo inactive ;;
+    *=MainPID) runs && cat /run/etcd.pid || echo 0 ;;
+    *=EnvironmentFiles) echo "{VARIABLES} (ignore_errors=no)" ;;
+    *=ExecStart) sed -n 's/^exec //p' /run/etcd.sh ;;
+  esac ;;
+  *) echo "Unknown command verb $verb." >&2; exit 1 ;;
+esac
+"""
+
+
+class Service(Member):
+    def __init__(self, deployment, host):
+        super().__init__(deployment, host)
+        host.write("/usr/local/bin/systemctl", SYSTEMCTL, 0o755)
+        host.write("/usr/local/bin/journalctl", JOURNALCTL, 0o755)
+        host.write("/run/etcd.pid", "none")
+        host.install(*self.etcd.programs)
+        deployment.network.accept_ssh(host)
+        self.is_learner = False
+
+    def settings(self):
+        return self.default_flags() | self.flags
+
+    def install_unit(self):
+        if self.deployment.uses_variables:
+            flags, variables = [], {f"ETCD_{name.upper().replace('-', '_')}": value for name, value in self.settings().items()}
+        else:
+            flags, variables = [f"--{name}={value}" for name, value in self.settings().items()], {}
+        self.host.write(VARIABLES, "".join(f"{name}={value}\n" for name, value in variables.items()))
+        self.host.write("/run/etcd.sh", f"set -a; GOMAXPROCS=1; . {VARIABLES}\nexec {shlex.join(['etcd', *flags])}\n")
+
+    def start(self):
+        self.install_unit()
+        self.host.run("systemctl start etcd")
+
+    def stop(self):
+        self.host.run("systemctl stop etcd")
+
+    def runs(self):
+        with suppress(OSError):
+            return "State:\tZ" not in self.host.file(f"/proc/{self.host.file('/run/etcd.pid').read_text().strip()}/status").read_text()
+        return False
+
+    def call(self, path, **body):
+        """A member that came back empty has no login."""
+        try:
+            return Client(self, timeout=10).call(path, **body)
+        except Failed as failure:
+            if "authentication is not enabled" not in str(failure):
+                raise
+        return Client(self, timeout=10, login=("", None)).call(path, **body)
+
+    def read(self):
+        """Its keys with their values and revisions, or None if it does not respond."""
+        with suppress(Failed):
+            entries = self.call("kv/range", **EVERYTHING, serializable=True).get("kvs", [])
+            return {decode(each["key"]): (decode(each.get("value", "")), int(each["mod_revision"])) for each in entries}
+        return None
+
+    def works(self):
+        with suppress(Failed):
+            return bool(self.call("kv/range", key=encode("/"), serializable=self.is_learner))
+        return False
+
+    def unmount_volume(self):
+        """The data is out of everyone's reach until mount_volume()."""
+        self.stop()
+        self.host.run(f"mount -t tmpfs -o mode=700 tmpfs {DATA_DIR}")
+
+    def mount_volume(self):
+        self.stop()
+        self.host.run(f"umount {DATA_DIR}")
+
+
+class Installation(Deployment):
+    """Circumstances change `flags`, `config`, `uses_variables` and `directory` before start()."""
+
+    member_type = Service
+
+    def __init__(self, minor, members):
+        etcd = Etcd(minor, sandbox.ETCD)
+        self.flags = {"bcrypt-cost": 4}
+        if members == 1:
+            self.flags |= {"heartbeat-interval": 50, "election-timeout": 500}
+        super().__init__(Network(sandbox.HOSTS), SimpleNamespace(
+            members=members, etcd=etcd, first_etcd=etcd, program=sandbox.PROGRAM, slows_disk=False, pair=False, records=False,
+            story=SimpleNamespace(flags=self.flags)))
+        self.host = self.monitor.host
+        self.cluster = {"name": "prod", "distribution": "systemd", **self.access()}
+        self.config = {"clusters": [self.cluster], "storage": {"directory": "/var/lib/etcd-monitor"}}
+        self.uses_variables, self.passwords = False, {}
+        self.config_path, self.directory, self.repeats_commands = CONFIG, HOME, False
+        self.host.environment |= {"HOME": HOME, "NO_COLOR": "1", "GOMAXPROCS": "1"}
+        self.host.run(f"mkdir {HOME}")
+
+    def new_member(self, name, number):
+        return Service(self, Host(self.network, name, f"{PREFIX}.{number}"))
+
+    def add_member(self, is_learner):
+        number = len(self.members) + 1
+        member = self.new_member(f"etcd{number}", 10 + number)
+        # etcd refuses until all members have been connected for 5 s.
+        self.retry("cluster/member/add", peerURLs=[member.peer_url], isLearner=True)
+        self.members.append(member)
+        member.is_learner, member.flags = True, {"initial-cluster-state": "existing"}
+        member.start()
+        self.wait_for_members()
+        if not is_learner:
+            self.retry("cluster/member/promote", ID=member.status()["header"]["member_id"])
+            member.is_learner = False
+
+    def write_config(self):
+        self.host.write(CONFIG, json.dumps(self.config, indent=2))
+
+    def start_monitor(self):
+        self.config["alerts"] = {"webhook": {"enabled": True, "url": f"http://{self.network.address}:{WEBHOOK_PORT}/"}}
+        self.config["monitoring"] = {"pulse_interval": "500ms", "health_check_interval": "2s", "metrics_interval": "1s"}
+        self.write_config()
+        self.host.spawn("etcd-monitor", f"--config={CONFIG}", log="/var/log/etcd-monitor.log")
+        require(lambda: (self.monitor.get("/api/v1/cluster/status") or {}).get("available"), PATIENCE, "the monitor's first check", 0.2)
+
+    def monitor_log(self):
+        log = self.host.file("/var/log/etcd-monitor.log")
+        return log.read_text(errors="replace") if log.exists() else ""
+
+    def take_backup(self, *flags):
+        done = self.monitor.command("backup", "now", *flags)
+        if done.returncode:
+            raise RigError(f"backup now failed before the accident: {done.stdout}{done.stderr}")
+
+    def wait_for_members(self, seconds=PATIENCE):
+        require(lambda: all(member.works() for member in self.members), seconds, "all members to work", PAUSE)
+
+    def settle(self):
+        """Waits for members that a command has started. They may never work, for example without a quorum."""
+        def has_settled():
+            running = [member for member in self.members if member.runs()]
+            voters = [member for member in self.members if not member.is_learner]
+            return 2 * sum(member in running for member in voters) <= len(voters) or all(
+                member.works() or (member.status() or {}).get("isLearner") for member in running)
+        poll(has_settled, 15, PAUSE)
+
+    def call(self, path, **body):
+        failure = "no member runs"
+        for member in self.members:
+            try:
+                if not member.is_learner:
+                    return member.call(path, **body)
+            except Failed as error:
+                failure = error
+        raise Failed(f"{path}: {failure}")
+
+    def retry(self, path, **body):
+        failures = []
+
+        def attempt():
+            try:
+                return self.call(path, **body)
+            except Failed as failure:
+                failures.append(failure)
+        if answer := poll(attempt, PATIENCE, 0.2):
+            return answer
+        raise RigError(failures[-1])
+
+    def revision(self):
+        return int(self.retry("kv/range", key=encode("/"))["header"]["revision"])
+
+    def compact(self):
+        self.retry("kv/compaction", revision=self.revision(), physical=True)
+
+    def member_names(self):
+        """None if the cluster does not respond. A member that has not started yet is known by its peer URL."""
+        with suppress(Failed):
+            by_url = {member.peer_url: member.name for member in self.members}
+            return {by_url.get(each["peerURLs"][0], each.get("name")) for each in self.call("cluster/member/list")["members"]}
+        return None
+
+    def is_full(self):
+        return bool(self.retry("maintenance/alarm", action="GET").get("alarms"))
+
+    def etcdctl(self, member):
+        return [*super().etcdctl(member), *([f"--user=root:{self.root_password}"] if self.root_password else [])]
