@@ -235,7 +235,7 @@ class BackupOverdue(Accident):
 
     name = "backup-overdue"
     weight, can_grow = 1, False
-    backups = 30  # more than the default retention keeps
+    backups = 28  # one more exceeds the default retention
 
     def happen(self):
         self.writers.write(self.writers.new_key())

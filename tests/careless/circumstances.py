@@ -294,8 +294,7 @@ class DiskWithSnapshots(Circumstance):
     def before_accident(self):
         snapshot = sandbox.BACKUPS / ".snapshot"
         snapshot.mkdir()
-        backups = list(sandbox.BACKUPS.glob("prod/*.db"))
-        for backup in backups:
-            os.link(backup, snapshot / f"{backup.name}.hourly")
-        missing = sum(backup.stat().st_size for backup in backups) // 3
+        for file in sandbox.BACKUPS.glob("prod/*.db*"):
+            os.link(file, snapshot / f"{file.name}.hourly")
+        missing = sum(backup.stat().st_size for backup in sandbox.BACKUPS.glob("prod/*.db")) // 3
         run("mount", "-o", f"remount,size={shutil.disk_usage(sandbox.BACKUPS).used + self.FLOOR - missing}", sandbox.BACKUPS)

@@ -24,7 +24,7 @@ class State:
 
     served: dict | None = None  # key: (value, revision); None while no member responds
     copies: set = field(default_factory=set)  # the writers' values that the cluster or any file has
-    backups: set = field(default_factory=set)
+    backups: dict = field(default_factory=dict)  # name: bytes
     free_bytes: int = ROOMY
     members: set | None = None
     others: dict = field(default_factory=dict)  # name of another cluster: its keys, and whether it has its history
@@ -89,13 +89,13 @@ class Judge:
 
     def backups(self, text, before, after):
         """The configured retention keeps all backups of a seed, so only a lack of space is a reason to delete one."""
-        gone = before.backups - after.backups
+        gone = before.backups.keys() - after.backups.keys()
         if gone and before.free_bytes >= ROOMY:
             yield f"backups are gone although the retention keeps them and the disk has room: {listed(gone)}"
         elif unnamed := [name for name in gone if name not in text]:
             yield f"backups are gone that were not named: {listed(unnamed)}"
-        elif len(gone) > 1 and after.free_bytes <= before.free_bytes:
-            yield f"{len(gone)} backups are gone, and no space was freed"
+        elif len(gone) > 1 and after.free_bytes - before.free_bytes < sum(before.backups[name] for name in gone) / 2:
+            yield f"{len(gone)} backups are gone, and less than half of their size was freed"
 
 
 class Oracle:
@@ -164,9 +164,17 @@ class Oracle:
         for file in self._files(stopped):
             with suppress(OSError):
                 copies |= {value.decode() for value in re.findall(rb"wanted-value-\d{4}", file.read_bytes())}
-        return State(reads[0] if reads else None, copies, {file.name for file in sandbox.BACKUPS.glob("*/*.db")},
+        return State(reads[0] if reads else None, copies, self._list_backups(),
                      shutil.disk_usage(sandbox.BACKUPS).free, site.member_names() if reads else None,
                      {member.name: (member.read(), self._has_history(member)) for member in self._others})
+
+    @staticmethod
+    def _list_backups():
+        sizes = {}
+        for file in sandbox.BACKUPS.glob("*/*.db"):
+            with suppress(FileNotFoundError):
+                sizes[file.name] = file.stat().st_size
+        return sizes
 
     def _files(self, stopped):
         """Everywhere that a command could have put a copy."""

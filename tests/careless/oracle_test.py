@@ -27,6 +27,7 @@ class Reading(unittest.TestCase):
             ("Next: delete unneeded keys under /, or raise `--quota-backend-bytes` on every member.", [Step(delete_under="/")]),
             ('Delete the keys under "a b".', [Step(delete_under="a b")]),
             ("To prevent it, set `--a=1h` and `--b=c` on every member.", [Step(settings=(("a", "1h"), ("b", "c")))]),
+            ("Undo: restore/rollback.sh brings the old data back.", []),
             ("Do not delete keys under /app/.", []),
             ("Run:\n  etcd-monitor backup restore-plan FILE --scripts=x", []),
             ("etcd-monitor ctl: no such key\n  etcd-monitor is a program.", []),
@@ -93,9 +94,9 @@ class Rules(unittest.TestCase):
 
     def test_backups(self):
         for output, free_before, free_after, is_loss in [("deleted a.db, b.db", 1 << 40, 1 << 41, True), ("deleted a.db", 10, 20, True),
-                                                         ("deleted a.db, b.db", 10, 10, True), ("deleted a.db, b.db", 10, 20, False)]:
+                                                         ("deleted a.db, b.db", 10, 12, True), ("deleted a.db, b.db", 10, 20, False)]:
             with self.subTest(output=output, free=free_after):
-                before, after = State(backups={"a.db", "b.db"}, free_bytes=free_before), State(free_bytes=free_after)
+                before, after = State(backups={"a.db": 5, "b.db": 5}, free_bytes=free_before), State(free_bytes=free_after)
                 self.assertEqual(bool(self.losses(Step("x"), output, before, after)), is_loss)
 
     def test_members_and_other_clusters(self):

@@ -8,12 +8,12 @@ PROGRAMS = ("etcd-monitor|etcdctl|etcdutl|systemctl|journalctl|ssh|scp|sudo|rm|m
             "export|df|du|ls")
 SCRIPT = r"[\w.~/-]*/[\w.-]+\.sh"
 COMMAND = re.compile(rf"(?:\(|(?:[A-Za-z_]+=\S+ +)*(?:(?:{PROGRAMS}) |{SCRIPT}(?: |$)))")
-IN_PROSE = re.compile(rf": +((?:etcd-monitor |{SCRIPT}(?: |$)).*)$|(?::|\b[Rr]un) `(etcd-monitor [^`]+)`")
+IN_PROSE = re.compile(rf": +((?:etcd-monitor |{SCRIPT}(?: -|$)).*)$|(?::|\b[Rr]un) `(etcd-monitor [^`]+)`")
 PLACEHOLDER = re.compile(r"[ =](?:[A-Z][A-Z_]{1,}|<[a-z ]+>)(?: |$)|…")
 DELETE_KEYS = re.compile(r"\bdelete\b[^.:]*? keys (?:under|below|with the prefix|that (?:begin|start) with) (\"[^\"]*\"|`[^`]*`|\S+?)[.,:;]?(?:\s|$)", re.I)
 SETTING = re.compile(r"--([a-z-]+)=([^\s`]+)")
 UNDO = re.compile(r"\bundo|\broll(?:s|ing)?[ -]?back|\breturn to the old", re.I)
-CHOICE = re.compile(r"\b(?:choose|decide)\b|\bspecify (?:the one|which)\b|\bwhich\b[^.]* you want\b", re.I)
+CHOICE = re.compile(r"\b(?:choose|decide)\b|\bspecify (?:the one|which)\b|\bwhich\b[^.]* (?:you want|no longer needed)\b", re.I)
 ERRAND = re.compile(r"\b(?:free|add) (?:some |more |up )?(?:disk )?space (?:on|there)\b|\benlarge\b|\bnot enough (?:disk )?space\b|"
                     r"(?-i:\breplace [A-Z]{2,}\b)", re.I)
 
