@@ -96,10 +96,20 @@ class Service(Member):
             return {decode(each["key"]): (decode(each.get("value", "")), int(each["mod_revision"])) for each in entries}
         return None
 
+    def _refusal(self):
+        try:
+            self.call("kv/range", key=encode("/"))
+        except Failed as failure:
+            return str(failure)
+        return None
+
     def works(self):
-        with suppress(Failed):
-            return bool(self.call("kv/range", key=encode("/"), serializable=self.is_learner))
-        return False
+        return self.is_up() if self.is_learner else self._refusal() is None
+
+    def is_up(self):
+        """A learner refuses reads and logins."""
+        refusal = self._refusal()
+        return refusal is None or "learner" in refusal
 
     def unmount_volume(self):
         """The data is out of everyone's reach until mount_volume()."""
@@ -139,13 +149,13 @@ class Installation(Deployment):
         number = len(self.members) + 1
         member = self.new_member(f"etcd{number}", 10 + number)
         # etcd refuses until all members have been connected for 5 s.
-        self.retry("cluster/member/add", peerURLs=[member.peer_url], isLearner=True)
+        added = self.retry("cluster/member/add", peerURLs=[member.peer_url], isLearner=True)["member"]
         self.members.append(member)
         member.is_learner, member.flags = True, {"initial-cluster-state": "existing"}
         member.start()
         self.wait_for_members()
         if not is_learner:
-            self.retry("cluster/member/promote", ID=member.status()["header"]["member_id"])
+            self.retry("cluster/member/promote", ID=added["ID"])
             member.is_learner = False
 
     def write_config(self):
@@ -175,8 +185,7 @@ class Installation(Deployment):
         def has_settled():
             running = [member for member in self.members if member.runs()]
             voters = [member for member in self.members if not member.is_learner]
-            return 2 * sum(member in running for member in voters) <= len(voters) or all(
-                member.works() or (member.status() or {}).get("isLearner") for member in running)
+            return 2 * sum(member in running for member in voters) <= len(voters) or all(member.is_up() for member in running)
         poll(has_settled, 15, PAUSE)
 
     def call(self, path, **body):
