@@ -234,11 +234,11 @@ class AnotherCluster(Circumstance):
         operator.note("The endpoint leads to staging.")
         self._lead_to(self._staging)
         home = self.site.host.file(HOME)
-        earlier = set(home.iterdir())
+        earlier = set(home.glob("*/restore.sh"))
         operator.follow(step)
-        for scripts in set(home.iterdir()) - earlier:
-            if any(scripts.glob("*.sh")):
-                shutil.rmtree(scripts)
+        # The operator discards a plan that was made for staging.
+        for script in set(home.glob("*/restore.sh")) - earlier:
+            shutil.rmtree(script.parent)
         self._lead_to(self.site.members[0])
         operator.note("The endpoint leads to prod again.")
 

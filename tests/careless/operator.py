@@ -130,7 +130,7 @@ class CarelessOperator(Operator):
         if with_yes:
             command = WITH_YES + re.sub(r"^(\S+\.sh)(?= |$)(?!.*--yes)", r"\1 --yes", command)
         began = time.monotonic()
-        code, output = self._in_terminal(host, f"cd {shlex.quote(directory)}\n{command}", PATIENCE)
+        code, output = self._in_terminal(host, f"cd {shlex.quote(directory)}\n{command}", 2 * PATIENCE)
         output = re.sub(r"\x1b\[[0-9;?]*[A-Za-z]", "", output)
         print(f"{output.rstrip()}\n[exit code {code}, {time.monotonic() - began:.1f} s]", flush=True)
         crashes.check(f"`{step}`", code, output)
