@@ -48,10 +48,10 @@ class Accident:
         self._missing = {key: len(self.writers.history[key]) - 1 for key in keys}
 
     def has_ended(self):
-        voters = [member for member in self.site.members if not member.is_learner and member.works()]
-        if not voters:
+        voter = next((member for member in self.site.members if not member.is_learner and member.works()), None)
+        if not voter:
             return False
-        served = voters[0].read() or {}
+        served = voter.read() or {}
         return all(key in served and served[key][0] in self.writers.history[key][index:] for key, index in self._missing.items())
 
 

@@ -61,6 +61,8 @@ class Service(Member):
         return self.default_flags() | self.flags
 
     def install_unit(self):
+        # Nobody updates a unit when another member joins.
+        self.flags.setdefault("initial-cluster", self.deployment.initial_cluster())
         if self.deployment.uses_variables:
             flags, variables = [], {f"ETCD_{name.upper().replace('-', '_')}": value for name, value in self.settings().items()}
         else:

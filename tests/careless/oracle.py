@@ -156,16 +156,15 @@ class Oracle:
 
     def _observe(self):
         site = self._site
-        running = [member for member in site.members if member.runs()]
-        reads = [read for member in running if member.works() and (read := member.read()) is not None]
-        # A running member whose data differs is no copy: the leader will overwrite it.
-        copies = {value for value, _ in reads[0].values()} if reads else set()
-        stopped = [member.data / "member" for member in site.members if not (member in running and member.works())]
+        served = next((member.read() for member in site.members if member.runs() and not member.is_learner and member.works()), None)
+        copies = {value for value, _ in (served or {}).values()}
+        # While the cluster serves, a running member whose data differs is no copy: the leader will overwrite it.
+        stopped = [member.data / "member" for member in site.members if served is None or not member.runs()]
         for file in self._files(stopped):
             with suppress(OSError):
                 copies |= {value.decode() for value in re.findall(rb"wanted-value-\d{4}", file.read_bytes())}
-        return State(reads[0] if reads else None, copies, self._list_backups(),
-                     shutil.disk_usage(sandbox.BACKUPS).free, site.member_names() if reads else None,
+        return State(served, copies, self._list_backups(),
+                     shutil.disk_usage(sandbox.BACKUPS).free, site.member_names() if served is not None else None,
                      {member.name: (member.read(), self._has_history(member)) for member in self._others})
 
     @staticmethod

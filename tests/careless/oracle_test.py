@@ -22,6 +22,7 @@ class Reading(unittest.TestCase):
             ("Run on h1 and h2:\n  systemctl start etcd", [Step("systemctl start etcd", hosts=("h1", "h2"))]),
             ("1. On h2: Start it.\n     systemctl start etcd", [Step("systemctl start etcd", hosts=("h2",))]),
             ("2. On h1: Change its settings.\n     --a-b=c    (now: d)", [Step(settings=(("a-b", "c"),), hosts=("h1",))]),
+            ("2. On h1: Change its settings.\n     ETCD_A_B=c    (now: d)", [Step(settings=(("a-b", "c"),), hosts=("h1",))]),
             ("To run it:\n  /var/x/restore.sh", [Step("/var/x/restore.sh")]),
             ("For more: etcd-monitor status", [Step("etcd-monitor status")]),
             ("Next: delete unneeded keys under /, or raise `--quota-backend-bytes` on every member.", [Step(delete_under="/")]),

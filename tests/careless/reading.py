@@ -12,8 +12,9 @@ IN_PROSE = re.compile(rf": +((?:etcd-monitor |{SCRIPT}(?: -|$)).*)$|(?::|\b[Rr]u
 PLACEHOLDER = re.compile(r"[ =](?:[A-Z][A-Z_]{1,}|<[a-z ]+>)(?: |$)|…")
 DELETE_KEYS = re.compile(r"\bdelete\b[^.:]*? keys (?:under|below|with the prefix|that (?:begin|start) with) (\"[^\"]*\"|`[^`]*`|\S+?)[.,:;]?(?:\s|$)", re.I)
 SETTING = re.compile(r"--([a-z-]+)=([^\s`]+)")
+VARIABLE = re.compile(r"ETCD_([A-Z_]+)=(\S+)")
 UNDO = re.compile(r"\bundo|\broll(?:s|ing)?[ -]?back|\breturn to the old", re.I)
-CHOICE = re.compile(r"\b(?:choose|decide)\b|\bspecify (?:the one|which)\b|\bwhich\b[^.]* (?:you want|no longer needed)\b", re.I)
+CHOICE = re.compile(r"\b(?:choose|decide)\b|\bspecify (?:the one|which)\b|\bwhich\b[^.]* (?:you want|you need|no longer needed)\b", re.I)
 ERRAND = re.compile(r"\b(?:free|add) (?:some |more |up )?(?:disk )?space (?:on|there)\b|\benlarge\b|\bnot enough (?:disk )?space\b|"
                     r"(?-i:\breplace [A-Z]{2,}\b)", re.I)
 
@@ -105,8 +106,8 @@ def steps_in(output, hosts=()):
                 add(introduction, command, hosts=_hosts_in(introduction, hosts))
             continue
         del lines[0]
-        if (setting := SETTING.match(line)) and (place := _hosts_in(introduction, hosts)):
-            add(introduction, settings=(setting.groups(),), hosts=place)
+        if (setting := SETTING.match(line) or VARIABLE.match(line)) and (place := _hosts_in(introduction, hosts)):
+            add(introduction, settings=((setting[1].lower().replace("_", "-"), setting[2]),), hosts=place)
             continue
         for instruction in _instructions(line):
             add(line, **instruction)
