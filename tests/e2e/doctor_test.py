@@ -147,7 +147,7 @@ class Doctor(MonitorCase):
             self.ctl(*words.split())
         authority = Authority.create(self.folder)
         authority.issue(self.folder / "api")
-        self.configure({"user": "watcher", "password": "secret"}, alerts=self.alerts, backup=self.backup,
+        self.configure({"user": "watcher", "password": "secret"}, alerts={**self.alerts, "external_url": f"http://localhost:{self.port}"}, backup=self.backup,
                        api={"tls": {"cert_file": str(self.folder / "api.crt"), "key_file": str(self.folder / "api.key")}, "auth": {"enabled": True}})
         self.start_answering_monitor()
         # In another home, a command does not find the local token.
@@ -159,7 +159,11 @@ class Doctor(MonitorCase):
         self.ctl("--user=root:secret", "user", "grant-role", "watcher", "root")
         login = self.command("login", f"https://127.0.0.1:{self.port}", f"--cacert={authority.certificate}", stdin=token)
         self.assertEqual(login.returncode, 0, login.stderr)
-        self.expect(0, "etcd allows monitoring and backups", "is verified")
+        self.expect(0, "etcd allows monitoring and backups", "is verified", "warning +scrape .* Prometheus needs a token", "`scheme: https` and `authorization: ",
+                    f"warning +links .* to https://localhost:{self.port}")
+        self.assertRegex(self.command("config", "check").stdout, "(?s)warning: the links .*note: with logins, Prometheus needs a token")
+        self.assertIn("etcdmon_build_info", self.command("api", "/metrics").stdout)
+        self.assertNotIn("scrape", self.command("doctor").stdout)
 
 
 if __name__ == "__main__":

@@ -245,6 +245,26 @@ bool uses_example_key(const Settings& settings) {
   return encryption.enabled && std::ranges::count(encryption.recipients, kExample) > 0;
 }
 
+std::string link_warning(const Settings& settings) {
+  constexpr std::string_view kPlain = "http://";
+  const auto& url = settings.alerts.external_url;
+  if (!url.starts_with(kPlain) || settings.api.tls.cert_file.empty()) return {};
+  // Another port may be that of a proxy.
+  const auto authority = url.substr(0, url.find('/', kPlain.size()));
+  if (!authority.ends_with(fmt::format(":{}", settings.api.port))) return {};
+  return fmt::format(
+      "the links in messages do not work, because that port requires TLS: set "
+      "`alerts.external_url` to https://{}",
+      url.substr(kPlain.size()));
+}
+
+std::string scrape_fix(const Settings& settings) {
+  return fmt::format(
+      "save the output of `etcd-monitor token create prometheus --role=viewer` in a file, and add "
+      "{}`authorization: {{credentials_file: FILE}}` to the scrape job",
+      settings.api.tls.cert_file.empty() ? "" : "`scheme: https` and ");
+}
+
 std::vector<std::string> unused_channel_warnings(const Settings& settings) {
   const auto given = config::dump(settings.alerts);
   const auto defaults = config::dump(AlertSettings{});

@@ -33,6 +33,12 @@ std::vector<std::string> backup_errors(const Settings& settings);
 /// notices that, since a backup is verified before it is encrypted.
 bool uses_example_key(const Settings& settings);
 
+/// Says why the links in messages do not work. Empty: nothing speaks against them.
+std::string link_warning(const Settings& settings);
+
+/// How to let Prometheus scrape a monitor that requires logins.
+std::string scrape_fix(const Settings& settings);
+
 /// A warning for each section of a channel that has settings but is not enabled, and for each named
 /// channel that no route can reach.
 std::vector<std::string> unused_channel_warnings(const Settings& settings);

@@ -147,7 +147,7 @@ ApiServer::Endpoints::Endpoints(ApiServer& server, HttpRouter& router)
   alertmanager.add_to(router);
   add_what_if(router, server.parts_.views);
   add_configuration(router, server.parts_.configuration);
-  add_setup(router, server.parts_.setup);
+  add_setup(*server.rest_, server.parts_.setup);
   add_monitors(router, server.parts_.views, server.parts_.fleet);
   add_objectives(router, server.parts_.insight.objectives, server.parts_.views);
   add_report(router, server.parts_.insight.reports, server.parts_.views, server.clock_);

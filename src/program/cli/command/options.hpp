@@ -34,11 +34,12 @@ class Options {
   Options& operator=(const Options&) = delete;
   virtual ~Options() = default;
 
-  std::string command;        ///< the name of the innermost subcommand
-  std::string whole_command;  ///< with its parents: "silence add"
-  Words arguments;            ///< after that name
-  config::ParsedFlags given;  ///< to pass the command line on, or to quote it
-  StartUp start;              ///< defaults, unless there is a SettingsFlags member
+  std::string command;              ///< the name of the innermost subcommand
+  std::string whole_command;        ///< with its parents: "silence add"
+  Words arguments;                  ///< after that name
+  config::ParsedFlags given;        ///< to pass the command line on, or to quote it
+  bool has_implied_config = false;  ///< `given` names the service's file, but the user did not
+  StartUp start;                    ///< defaults, unless there is a SettingsFlags member
 
   const app::Settings& settings() const { return start.loaded.settings; }
 

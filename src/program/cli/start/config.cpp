@@ -13,6 +13,7 @@
 #include "cli/commands.hpp"
 #include "cli/output/print_json.hpp"
 #include "cli/start/config_init.hpp"
+#include "cli/start/shipped_files.hpp"
 #include "config/describe.hpp"
 
 namespace etcdmon::cli {
@@ -52,10 +53,14 @@ Result<Exit> check_settings(const ConfigOptions& options) {
         "alerts.teams.webhook_url is a retired Office 365 connector, which may accept messages "
         "without delivering them: use the URL of a Teams workflow");
   }
+  if (auto links = link_warning(loaded.settings); !links.empty())
+    warnings.push_back(std::move(links));
   auto errors = start_errors(loaded.settings, warnings);
   std::ranges::move(service_errors(loaded.settings), std::back_inserter(errors));
   std::ranges::move(backup_errors(loaded.settings), std::back_inserter(errors));
-  const auto notes = change_log_notes(loaded.settings);
+  auto notes = change_log_notes(loaded.settings);
+  if (loaded.settings.api.auth.enabled)
+    notes.push_back("with logins, Prometheus needs a token: " + scrape_fix(loaded.settings));
   if (options.output.is_json()) {
     print_as_json({{"valid", errors.empty()},
                    {"file", loaded.config_file.empty() ? nlohmann::json()
@@ -71,6 +76,8 @@ Result<Exit> check_settings(const ConfigOptions& options) {
   for (const auto& note : notes) fmt::print("note: {}\n", note);
   if (loaded.config_file.empty())
     fmt::print("no configuration file was read; the flags, variables and defaults are valid\n");
+  else if (options.has_implied_config)
+    fmt::print("the configuration in {} is valid\n", loaded.config_file);
   else
     fmt::print("the configuration is valid\n");
   return Exit::kOk;
@@ -112,7 +119,9 @@ Command config_command() {
                "without secrets",
                show_settings},
               {"docs", "", "print the reference in Markdown", describe_settings},
-              {"schema", "", "print a JSON Schema for editors", describe_settings}}};
+              {"schema", "", "print a JSON Schema for editors", describe_settings},
+              config_prometheus_command(),
+              config_grafana_command()}};
 }
 
 }  // namespace etcdmon::cli

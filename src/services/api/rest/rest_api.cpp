@@ -259,6 +259,7 @@ void RestApi::write_own_series(ExpositionWriter& out) const {
 }
 
 net::Response RestApi::metrics_page(const net::Request& request) {
+  was_scraped_ = true;
   constexpr std::string_view kOpenMetrics = "application/openmetrics-text";
   const auto accepted = request.header("accept").value_or("");
   const bool open = accepted.find(kOpenMetrics) != std::string_view::npos;

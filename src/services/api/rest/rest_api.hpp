@@ -47,6 +47,9 @@ class RestApi {
   /// All series of /metrics. Yields to other tasks in between.
   Task<> write_series(ExpositionWriter& out) const;
 
+  /// Whether anyone has read /metrics.
+  bool was_scraped() const { return was_scraped_; }
+
   /// For the routes of other parts, before the server starts.
   HttpRouter& router() { return router_; }
 
@@ -86,6 +89,7 @@ class RestApi {
   std::uint64_t overviews_rendered_ = 0;
   Page openapi_;
   MetricsReaders metrics_readers_;
+  bool was_scraped_ = false;
 };
 
 }  // namespace etcdmon::api

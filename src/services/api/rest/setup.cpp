@@ -6,6 +6,7 @@
 
 #include "api/detail/json_body.hpp"
 #include "api/http/parameters.hpp"
+#include "api/rest/rest_api.hpp"
 #include "base/json_writer.hpp"
 
 namespace etcdmon::api {
@@ -19,7 +20,8 @@ std::string_view backup_mode(const SetupFacts& facts) {
   return facts.schedules_backups ? "scheduled" : "on_request";
 }
 
-Task<net::Response> compare_setup(const net::Request& request, SetupService& service) {
+Task<net::Response> compare_setup(const net::Request& request, SetupService& service,
+                                  bool was_scraped) {
   auto body = JsonBody::read(request);
   if (!body) co_return refusal(request, body.error());
   auto digests = body->texts("digests");
@@ -36,6 +38,7 @@ Task<net::Response> compare_setup(const net::Request& request, SetupService& ser
   out.member("pid", facts.pid).member("uses_proxy", facts.uses_proxy);
   out.member("backups", backup_mode(facts)).member("verifies_backups", facts.verifies_backups);
   out.member("has_routes", facts.has_routes).member("unmet_routes", facts.unmet_routes);
+  out.member("was_scraped", was_scraped);
   out.key("servers").begin_array();
   for (const auto& [server, error] : servers)
     out.begin_object().member("server", server).member_or_null("error", error).end_object();
@@ -58,10 +61,13 @@ Task<net::Response> test_permissions(const net::Request& request, std::string cl
 
 }  // namespace
 
-void add_setup(HttpRouter& router, SetupService& service) {
+void add_setup(RestApi& api, SetupService& service) {
+  auto& router = api.router();
   router.add({"POST", "/api/v1/setup", Access::monitor(auth::Action::kOperate),
               "compare a configuration with the one in effect", HttpRouter::Changes::kNothingSaved},
-             [&service](const net::Request& request) { return compare_setup(request, service); });
+             [&api, &service](const net::Request& request) {
+               return compare_setup(request, service, api.was_scraped());
+             });
   router.add({"POST", "/api/v1/cluster/permissions", Access::cluster(auth::Action::kOperate),
               "test whether etcd allows what is configured", HttpRouter::Changes::kNothingSaved},
              [&service](const net::Request& request, RequestedCluster cluster) {

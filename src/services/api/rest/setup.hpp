@@ -53,7 +53,9 @@ class SetupService {
   virtual Task<Result<std::vector<FeaturePermission>>> permissions(std::string cluster) = 0;
 };
 
-/// `service` outlives the router.
-void add_setup(HttpRouter& router, SetupService& service);
+class RestApi;
+
+/// `service` outlives `api`.
+void add_setup(RestApi& api, SetupService& service);
 
 }  // namespace etcdmon::api

@@ -15,6 +15,7 @@
 #include "cli/start/doctor/judge_monitor.hpp"
 #include "cli/start/doctor/judge_work.hpp"
 #include "cli/target/monitor_options.hpp"
+#include "cli/target/target.hpp"
 #include "net/proxy_variable.hpp"
 #include "net/tls_server.hpp"
 
@@ -43,6 +44,7 @@ struct DoctorOptions : QueryOptions {
       *this,
       {"wait", "duration", "The longest total wait for the monitor's start and backups.", "10m"},
       positive_duration};
+  ClusterFlag cluster{*this};
   Switch alerts_via_prometheus{*this, "alerts-via-prometheus",
                                "Pass without a channel, because Prometheus sends the alerts."};
 
@@ -117,7 +119,7 @@ class Examination {
     report("configuration", {}, first);
     // The answers of another monitor, or with another configuration, would mislead.
     if (first.outcome != Outcome::kFailed && setup_) {
-      check_work();
+      if (const auto checked = check_work(); !checked) return checked.error();
     } else {
       for (const auto* const condition : {"members", "permissions", "channels", "backups"})
         report(condition, {}, unknown("Not checked."));
@@ -201,14 +203,23 @@ class Examination {
     return client().post<openapi::Setup>("/api/v1/setup", {{"digests", digests}});
   }
 
-  void check_work() {
-    const auto clusters = client().clusters();
+  // Errors: the monitor does not know the cluster that the user has named.
+  Result<Words> chosen_clusters() const {
+    ETCDMON_TRY(auto all, client().clusters());
+    if (!options_.cluster) return all;
+    ETCDMON_TRY(const auto index, select_cluster(all, &*options_.cluster));
+    return Words{all[index]};
+  }
+
+  Result<void> check_work() {
+    const auto clusters = chosen_clusters();
+    if (!clusters && clusters.error().code == ErrorCode::kInvalidArgument) return clusters.error();
     if (!clusters) {
       for (const auto* const condition : {"members", "permissions"})
         report(condition, {}, not_answered(clusters.error()));
       check_channels();
       report("backups", {}, not_answered(clusters.error()));
-      return;
+      return {};
     }
     for (const auto& name : *clusters) {
       report("members", name, wait_for(kWaitForMembers, [&] { return check_members(name); }));
@@ -225,6 +236,7 @@ class Examination {
     }
     check_channels();
     if (setup_.has_routes == true) report("routes", {}, judge_routes(setup_));
+    check_access();
     check_silences(*clusters);
     if (!check_servers()) permitted.clear();
     for (const auto& name : *clusters) {
@@ -232,6 +244,20 @@ class Examination {
       report("backups", name, can_tell ? check_backups(name) : unknown("Not checked."));
       if (setup_.backups != "off") check_encryption(name);
     }
+    return {};
+  }
+
+  // What TLS and logins have broken for others.
+  void check_access() {
+    if (auto links = app::link_warning(settings_); !links.empty()) {
+      links.front() = 'T';
+      report("links", {}, warning(links + ".", {}));
+    }
+    if (!settings_.api.auth.enabled || setup_.was_scraped != false) return;
+    report("scrape", {},
+           warning("Nothing has read /metrics since the monitor started. With logins, Prometheus "
+                   "needs a token.",
+                   fmt::format("If you use Prometheus, {}.", app::scrape_fix(settings_))));
   }
 
   void check_encryption(const std::string& cluster) {
