@@ -67,11 +67,13 @@ TABLE: Dict[str, Row] = {
     "completion": Row(no_json="prints a shell script"),
     "config check": Row(),
     "config docs": Row(no_json="prints Markdown"),
+    "config grafana-dashboard": Row("fleet", no_json="always prints JSON"),
     "config init": Row(runs=False),
+    "config prometheus-rules": Row(no_json="prints a rule file"),
     "config schema": Row(no_json="always prints JSON"),
     "config show": Row(),
     "demo *": Row(no_json="is interactive"),
-    "doctor": Row(runs=False),
+    "doctor": Row(cluster=True, runs=False),
     "explain": Row(cluster=True),
     "explain-log": Row("'mvcc: database space exceeded'"),
     "fleet *": Row(runs=False),
@@ -211,7 +213,8 @@ class Case(unittest.TestCase):
         self.assertLessEqual(len(overview.splitlines()), 24)
         self.assertLessEqual(max(map(len, overview.splitlines())), 80)
         grouped = [name for names in re.findall(r"^  [A-Z][a-z ]+?  +(.+)$", overview, re.M) for name in names.split(", ")]
-        self.assertCountEqual(grouped, self.commands())
+        self.assertCountEqual(grouped, set(self.commands()) - {"health"}, "only probes run `health`")
+        self.assertNotIn("capture", self.output("backup --help"))
         for command in self.commands():
             self.assertEqual(self.output(f"{command} -h"), self.output(f"{command} --help"))
         self.assertCountEqual(re.findall(r"^  ([a-z-]+)  +\S", self.output("help").split("Examples:")[0], re.M), self.commands())
@@ -283,10 +286,21 @@ class Case(unittest.TestCase):
                 ("backup extract --rev=2 --output=prod.db", 2, "to write a file, use --file"),
                 ("backup extract --rev=2 --file=-", 2, "--file: needs the path of a file"),
                 ("check --server=a", 2, "--server: requires --down"), ("check --down=m1 --server=a --endpoints=b", 2, "either"),
+                ("history /registry/pods", 2, "use `etcd-monitor ctl history /registry/pods`"), ("history evnts", 2, 'did you mean "events"'),
+                ("history deployment/web", 2, "use `etcd-monitor ctl history deployment/web`"),
+                ("config grafana-dashboard all", 2, "use fleet, cluster or member"),
                 ("status now", 2, "unexpected argument"), ("status --server=a --endpoints=b", 2, "either")]:
             with self.subTest(line):
                 self.assertIn(message, error := self.error(line, code))
                 self.assertNotRegex(error, INTERNALS)
+
+    def test_config_prints_the_files_for_prometheus_and_grafana(self):
+        deploy = Path(__file__).parents[2] / "deploy"
+        for words, path in (("prometheus-rules", "prometheus/etcd-monitor-self-rules.yml"), ("prometheus-rules --cluster-alerts", "prometheus/etcd-monitor-rules.yml"),
+                            *((f"grafana-dashboard {name}", f"grafana/dashboards/{name}.json") for name in ("fleet", "cluster", "member"))):
+            self.assertEqual(self.output(f"config {words}"), (deploy / path).read_text(encoding="utf-8"))
+        alerts = re.findall(r"alert: (\w+)", self.output("config prometheus-rules"))
+        self.assertEqual({name[:len("EtcdMonitor")] for name in alerts}, {"EtcdMonitor"}, "others would page twice")
 
     def test_a_silence_takes_a_rule_a_member_or_an_alert(self):
         alert = self.api.json("/api/v1/incidents")["incidents"][0]["cause"]
@@ -372,9 +386,9 @@ class Case(unittest.TestCase):
         path.chmod(0o644)
         (self.folder / "link.yaml").symlink_to(path)
         init = "config init --config=link.yaml"
-        new = f"--cluster-name=full --endpoints={full}"
+        new = f"--cluster=full --endpoints={full}"
         for flags, code, message in (
-                (f"--endpoints={full}", 1, "a new --cluster-name to add"), (f"--cluster-name=prod --endpoints={full}", 1, "exists"),
+                (f"--endpoints={full}", 1, "a new --cluster to add"), (f"--cluster-name=prod --endpoints={full}", 1, "exists"),
                 (f"--cluster-name=again --endpoints={prod}", 1, "in the cluster prod"),
                 (f"--cluster-name=dead --endpoints=127.0.0.1:{free_port()}", 1, "the test failed, so link.yaml was not changed\n"),
                 (f"{new} --ntfy=topic", 2, "--ntfy applies to all clusters"), (f"{new} --user=ann:secret", 1, "use --password-file")):

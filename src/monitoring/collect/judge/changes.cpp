@@ -259,6 +259,16 @@ void find_unseen_rollback(const CheckContext& context, const DataPosition& now) 
   if (is_proven) cluster.rolled_back->revision_before = static_cast<double>(cluster.lost_revision);
 }
 
+// It does not wait for a quorum: members that started empty overwrite the others as soon as they
+// have elected a leader.
+void suspect_loss(const CheckContext& context, const Revisions& revisions) {
+  if (revisions.voters == 0 || revisions.voters < context.quorum.quorum_size) return;
+  auto& cluster = context.memory.cluster;
+  cluster.is_loss_suspected = revisions.newest.revision < cluster.revision &&
+                              !has_replaced_data(cluster, revisions.newest) &&
+                              !is_own_restore(context);
+}
+
 // If a displaced cluster has returned, what the other one had is no measure for it.
 void follow_new_id(const CheckContext& context, const Revisions& revisions) {
   auto& cluster = context.memory.cluster;
@@ -285,16 +295,6 @@ void follow_new_id(const CheckContext& context, const Revisions& revisions) {
   if (own->lacked_data) return;
   cluster.replaced.reset();
   end_older_data(cluster);
-}
-
-// It does not wait for a quorum: members that started empty overwrite the others as soon as they
-// have elected a leader.
-void suspect_loss(const CheckContext& context, const Revisions& revisions) {
-  if (revisions.voters == 0 || revisions.voters < context.quorum.quorum_size) return;
-  auto& cluster = context.memory.cluster;
-  cluster.is_loss_suspected = revisions.newest.revision < cluster.revision &&
-                              !has_replaced_data(cluster, revisions.newest) &&
-                              !is_own_restore(context);
 }
 
 void find_older_data(const CheckContext& context, ClusterMemory& cluster) {

@@ -138,7 +138,6 @@ Result<app::ClusterSettings> load_service_cluster(CtlCall& call, const ctl::Flag
   ETCDMON_TRY(const bool is_found,
               finds_in_service_file(name->second, given, call.environment, read_file));
   if (!is_found) return error;
-  announce_service_file();
   call.monitor_flags["--config"] = app::kServiceConfigFile;
   call.completing_flags.clear();
   return load_ctl_cluster(call, read_file);

@@ -50,6 +50,7 @@ struct Command {
   /// short help and messages use the other one.
   std::string same_as{};
   bool is_minor = false;            ///< the short help of its parent lists only its name
+  bool is_for_programs = false;     ///< people do not type it, so the first help leaves it out
   bool has_only_full_help = false;  ///< --help is the same as --help-all
   /// Of a command that parses its own flags, instead of the help from this declaration.
   std::string (*full_help)() = nullptr;

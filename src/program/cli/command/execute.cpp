@@ -83,7 +83,8 @@ std::string describe_wrong_subcommand(const CommandPath& path, const Words& argu
   if (runs || command.subcommands.empty()) return {};
   Words forms;
   for (const auto& each : command.subcommands)
-    if (each.same_as.empty() || !command.same_as.empty()) forms.push_back(form_of(each));
+    if (!each.is_for_programs && (each.same_as.empty() || !command.same_as.empty()))
+      forms.push_back(form_of(each));
   if (arguments.empty()) return fmt::format("a subcommand is required: {}", fmt::join(forms, ", "));
   const auto name = full_name(path);
   const auto meant =
@@ -114,9 +115,9 @@ void check_arguments(const CommandPath& path, const Words& arguments, Issues& is
 }
 
 // As if the user had given --config, which printed commands then repeat.
-void use_service_file(config::ParsedFlags& given) {
-  announce_service_file();
-  given.values.push_back({"config", std::string(app::kServiceConfigFile)});
+void use_service_file(Options& options) {
+  options.has_implied_config = true;
+  options.given.values.push_back({"config", std::string(app::kServiceConfigFile)});
   // As in the unit. Without it, `token create` would write to ./data, which no monitor reads.
   os::set_variable("STATE_DIRECTORY", "/var/lib/etcd-monitor");
 }
@@ -125,12 +126,14 @@ Result<void> add_service_file(const CommandPath& path, Options& options) {
   const auto name = full_name(path);
   ETCDMON_TRY(const bool is_used, uses_service_file(name.substr(name.find(' ') + 1), options,
                                                     config::process_environment()));
-  if (is_used) use_service_file(options.given);
+  if (is_used) use_service_file(options);
   return {};
 }
 
-// For a command that has failed at a default address.
+// After a failure, the user must know which configuration was used, or was not.
 void mention_service_file(const Options& options, const Result<Exit>& result) {
+  if (options.has_implied_config && !result)
+    print_warning("this command used the service's configuration, {}", app::kServiceConfigFile);
   const bool has_missed_monitor =
       options.uses("API server") && !result && result.error().cause != Cause::kNone &&
       result.error().code != ErrorCode::kInvalidArgument && options.given.last("server") == nullptr;
@@ -183,8 +186,8 @@ Issues look_up_cluster(const CommandPath& path, std::unique_ptr<Options>& option
   const auto is_found = finds_in_service_file(*name, given, config::process_environment());
   if (!is_found) return {{{}, {}, is_found.error().message}};
   if (!*is_found) return {};
-  use_service_file(given);
   options = options_for(path, std::move(given));
+  use_service_file(*options);
   return read_options(path, *options);
 }
 

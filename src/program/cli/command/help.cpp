@@ -123,6 +123,7 @@ std::string list_subcommands(const Command& command, HelpLength length) {
   Words minor;
   for (const auto& [parents, each] : runnable_below(command)) {
     if (is_short && !each->same_as.empty() && command.same_as.empty()) continue;
+    if (is_short && each->is_for_programs) continue;
     if (is_short && each->is_minor)
       minor.push_back(parents + each->name);
     else

@@ -97,8 +97,4 @@ Result<bool> finds_in_service_file(const std::string& cluster, const config::Par
   return std::ranges::count(service.settings.clusters, cluster, &app::ClusterSettings::name) > 0;
 }
 
-void announce_service_file() {
-  print_warning("using the service's configuration, {}", app::kServiceConfigFile);
-}
-
 }  // namespace etcdmon::cli

@@ -34,7 +34,4 @@ Result<bool> finds_in_service_file(const std::string& cluster, const config::Par
                                    const config::Environment& environment,
                                    const config::ReadFile& read_file = config::read_file);
 
-/// Tells the user that the command runs with the service's file.
-void announce_service_file();
-
 }  // namespace etcdmon::cli

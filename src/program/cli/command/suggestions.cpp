@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "base/shell_word.hpp"
 #include "config/suggest.hpp"
 #include "ctl/command_line/command_table.hpp"
 
@@ -155,6 +156,13 @@ Words commands_meant(const Words& all, const UnknownCommand& typed) {
 std::string suggest_command(std::span<const Command* const> commands, const UnknownCommand& typed) {
   const auto all = every_command(commands);
   auto meant = commands_meant(all, typed);
+  // `history /registry/` and `history deployment/web` are commands of ctl, with their argument.
+  const auto is_parent = [&typed](const auto& spec) { return spec.path == typed.parent; };
+  const bool is_argument = meant.empty() || typed.word.find('/') != std::string::npos;
+  if (is_argument && std::ranges::any_of(ctl::command_specs(), is_parent)) {
+    return fmt::format("for a key or an object, use `etcd-monitor ctl {} {}`", typed.parent,
+                       shell_word(typed.word));
+  }
   const auto has_next = std::ranges::find_if(meant, [&](const std::string& command) {
     return std::ranges::count(all, command_below(command, typed.next)) > 0;
   });

@@ -105,7 +105,8 @@ Command health_command() {
               "responds; 1: it does not; 2: invalid flags.",
           .examples =
               "  etcd-monitor health\n"
-              "  etcd-monitor health --ready --server=http://etcd-monitor:8080\n"};
+              "  etcd-monitor health --ready --server=http://etcd-monitor:8080\n",
+          .is_for_programs = true};
 }
 
 }  // namespace etcdmon::cli

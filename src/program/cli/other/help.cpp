@@ -88,8 +88,13 @@ std::string program_overview() {
       "Usage: etcd-monitor [COMMAND] [flags]\n"
       "Monitors etcd clusters from the outside. Without a command, it runs the monitor:\n"
       "  etcd-monitor --endpoints=localhost:2379\n\n";
-  for (const auto& family : command_families())
-    text += fmt::format("  {:<20}{}\n", family.job, fmt::join(listed_names(family), ", "));
+  for (const auto& family : command_families()) {
+    auto names = listed_names(family);
+    std::erase_if(names, [&family](const std::string& name) {
+      return find_command(family.commands, name)->is_for_programs;
+    });
+    text += fmt::format("  {:<20}{}\n", family.job, fmt::join(names, ", "));
+  }
   return text +
          "\nMore help:\n"
          "  etcd-monitor help              what each command does\n"

@@ -431,13 +431,15 @@ Command backup_command() {
            .action = on_backups<capture_changes, CaptureOptions>,
            .about = "Stores all changes of a cluster beside its backups, and prints its state "
                     "as lines of JSON.\nThe monitor runs this command. SIGHUP stores the "
-                    "received changes now; SIGTERM stores them and exits."},
+                    "received changes now; SIGTERM stores them and exits.",
+           .is_for_programs = true},
           {.name = "encrypt",
            .summary = "encrypt the files from before encryption was on; the monitor runs this",
            .action = on_backups<encrypt_backups>,
            .about = "Encrypts earlier backups and changes for about a minute, and prints those "
                     "that remain as JSON.\nThe monitor runs this command. It does not change "
-                    "anything until `verify` has decrypted a backup with a configured key."},
+                    "anything until `verify` has decrypted a backup with a configured key.",
+           .is_for_programs = true},
           {"verify", "[BACKUP]",
            "start a temporary etcd from a backup, and compare the revision, keys and hash",
            on_backups<verify_backups>},
