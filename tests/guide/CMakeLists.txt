@@ -1,7 +1,7 @@
 set(command /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/guide_test.py $<TARGET_FILE:etcd-monitor>)
 add_test(NAME Guide.limits COMMAND ${command} limits)
 set_tests_properties(Guide.limits PROPERTIES LABELS e2e TIMEOUT 60)
-foreach(scenario demo setup incident members recovery)
+foreach(scenario demo setup incident members recovery moving)
   add_test(NAME Guide.${scenario} COMMAND ${command} ${scenario})
   set_tests_properties(Guide.${scenario} PROPERTIES LABELS e2e TIMEOUT 400)
 endforeach()

@@ -24,7 +24,7 @@ from rig.host import run
 from rig.monitor import start_postgres
 from rig.waiting import Repeating
 
-MAX_PAGES, MAX_WORDS = 22, 20_000
+MAX_PAGES, MAX_WORDS = 23, 20_000
 SCENARIOS = {}
 # The monitor chooses among the healthy followers.
 BACKUP_SOURCE = r"(?<=B from )etcd[23]"
@@ -187,7 +187,7 @@ def setup(stage, reader):
     check_configurations(reader, terminal, public_key)
 
     stage.start_other_cluster("staging1")
-    reader.show("production.md", f"etcd-monitor config init --config={CONFIG} --cluster-name=staging \\\n"
+    reader.show("production.md", f"etcd-monitor config init --config={CONFIG} --cluster=staging \\\n"
                                  "    --endpoints=staging1:2379 --distribution=systemd")
     reader.type("etcd-monitor config check && etcd-monitor ctl --cluster-name=staging endpoint health")
 
@@ -295,6 +295,21 @@ def recovery(stage, reader):
     reader.type(Command("restore/restore.sh", prints="prod is restored and verified", answers="y"))
     words = stage.etcdctl("get --prefix /").split()
     assert dict(zip(words[::2], words[1::2])) == keys
+
+
+@scenario("moving-in.md")
+def moving(stage, reader):
+    page = "moving-in.md"
+    stage.start_cluster()
+    stage.put({f"/orders/{number}": "paid" for number in range(100)})
+    reader.type("mkdir -p /var/backups/etcd && etcdctl --endpoints=etcd1:2379 snapshot save /var/backups/etcd/snapshot.db")
+    stage.start_monitor(backup={"directory": "/var/lib/etcd-monitor/backups"})
+    reader.show(page, "etcd-monitor backup verify /var/backups/etcd/snapshot.db")
+    reader.show(page, eventually("etcd-monitor backup check", "prod"))
+    reader.type(reader.pages[page].code("bash")[0])
+    reader.type(Page(GUIDE / "dashboard.md").code("bash")[-1] + "promtool check rules etcd-monitor-self-rules.yml && jq -e .title fleet.json cluster.json member.json")
+    reader.type("etcd-monitor backup fetch --file=last.db && etcdutl snapshot restore last.db --data-dir=restored")
+    assert [path.name for path in stage.terminal.file("/var/backups/etcd").iterdir()] == ["snapshot.db"]
 
 
 @scenario("database-growth.md", "benchmark.md")
