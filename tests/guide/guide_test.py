@@ -111,7 +111,7 @@ def demo(stage, reader):
     terminal.install(*stage.etcd.programs)
     stage.start_cluster(tls=True, bcrypt_cost=4)
     stage.put({f"/orders/{number}": "paid" for number in range(100)})
-    reader.show(page, "etcd-monitor config init --cluster-name=prod --endpoints=https://etcd1:2379 \\\n"
+    reader.show(page, "etcd-monitor config init --cluster=prod --endpoints=https://etcd1:2379 \\\n"
                       "    --cacert=ca.crt --cert=client.crt --key=client.key \\\n"
                       '    --backup-directory=backups --slack="$SLACK_WEBHOOK_URL"')
     terminal.start(reader.pages[page].code("bash")[1], ready="found prod: 3 members")
@@ -130,7 +130,7 @@ def demo(stage, reader):
     reader.type(Command(f"set +e\n{own_cluster}", prints="(?s)already has these settings.*is verified"))
     assert len(stage.slack.requests) == 3
     # The other pages work with this configuration.
-    reader.type(Command("etcd-monitor backup list && etcd-monitor ctl du --cluster-name=prod", prints="(?s)restored.*/orders/"))
+    reader.type(Command("etcd-monitor backup list && etcd-monitor ctl du --cluster=prod", prints="(?s)restored.*/orders/"))
 
 
 def create_users(stage, reader):
@@ -160,7 +160,7 @@ def setup(stage, reader):
     terminal, folder = stage.terminal, "/etc/etcd-monitor"
     stage.start_cluster(tls=True, bcrypt_cost=4)
     create_users(stage, reader)
-    reader.type("echo secret >password; etcd-monitor config init --cluster-name=prod --endpoints=https://etcd1:2379 "
+    reader.type("echo secret >password; etcd-monitor config init --cluster=prod --endpoints=https://etcd1:2379 "
                 "--cacert=ca.crt --cert=client.crt --key=client.key --user=etcd-monitor --password-file=password")
     reader.show("security.md", "etcd-monitor check permissions")
 
@@ -189,7 +189,7 @@ def setup(stage, reader):
     stage.start_other_cluster("staging1")
     reader.show("production.md", f"etcd-monitor config init --config={CONFIG} --cluster=staging \\\n"
                                  "    --endpoints=staging1:2379 --distribution=systemd")
-    reader.type("etcd-monitor config check && etcd-monitor ctl --cluster-name=staging endpoint health")
+    reader.type("etcd-monitor config check && etcd-monitor ctl --cluster=staging endpoint health")
 
     # The stage has no bucket. The backup shows that the production configuration logs in with the root role.
     settings = yaml.safe_load(production)
@@ -323,7 +323,7 @@ def growth(stage, reader):
     with Repeating(lambda: stage.terminal.run(write), 0.5):
         stage.start_monitor(yaml.safe_load(reader.pages[page].code("yaml")[0])["clusters"][0])
         reader.show(page, eventually("etcd-monitor history writes", "/cache/"), varies=[r"(?m)^others .*\n", numbers])
-    reader.show(page, "etcd-monitor ctl du --cluster-name=prod", varies=[r"\d+(?= \|\n)"])
+    reader.show(page, "etcd-monitor ctl du --cluster=prod", varies=[r"\d+(?= \|\n)"])
     reader.type(f"while {write}; do :; done")
     repair = first_id(reader.show(page, eventually("etcd-monitor repair list", "to approve"), varies=[r"; waiting: an operator.*", r"(?<=their data: )[^.]+"]))
     reader.show(page, f"etcd-monitor repair approve {repair}", varies=[r"(?<=their data: )[^.]+"])
