@@ -46,6 +46,7 @@ Result<PlannedRestore> plan_steps(Job& job, const PlanOrder& order) {
   const auto& current = order.source.current;
   ETCDMON_TRY(auto source, find_restore_source(job, order.source));
   auto& record = source.contents.record;
+  if (const auto related = require_related(record, current); !related) return related.error();
   // Also for the backups of other programs, and for v2 keys that were written after the backup.
   if (order.has_v2_data) record.lacks_v2_data = true;
   if (auto note = about_unknown_v2_data(record); order.may_have_had_v2_data && !note.empty())

@@ -26,6 +26,7 @@ struct CurrentMembers {
   bool has_answer = false;                    ///< a member has reported its revision
   std::string distribution{};                 ///< configured or found; empty: unknown
   std::optional<Survivor> survivor{};         ///< the one with the newest data
+  std::optional<ClusterId> id{};              ///< of the cluster that has responded
 };
 
 /// Prefers what the members report to what the monitor remembers. Does not set `wanted` and

@@ -8,6 +8,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "backup/record.hpp"
+#include "backup/restore/current_members.hpp"
 #include "config/list.hpp"
 #include "model/etcd_release.hpp"
 #include "model/texts.hpp"
@@ -109,6 +111,21 @@ std::vector<std::string> peer_urls_of(const std::vector<model::MemberEntry>& mem
     if (!member.peer_urls.empty()) urls.push_back(std::ranges::min(member.peer_urls));
   std::ranges::sort(urls);
   return urls;
+}
+
+Result<void> require_related(const BackupRecord& backup, const CurrentMembers& current) {
+  const auto found = peer_urls_of(current.members);
+  const auto recorded = peer_urls_of(backup.members);
+  if (!current.has_answer || current.revision <= 1 || !current.wanted.empty() || found.empty() ||
+      recorded.empty() || (current.id && current.id == backup.cluster_id) ||
+      std::ranges::find_first_of(found, recorded) != found.end())
+    return {};
+  return Error{
+      ErrorCode::kFailedPrecondition,
+      fmt::format("the endpoints lead to another cluster than that of the backup: its members are "
+                  "at {}, and those of {} at {}. Check the endpoints. If you do mean to replace "
+                  "that cluster's data, name its members with --initial-cluster",
+                  fmt::join(found, ", "), backup.name, fmt::join(recorded, ", "))};
 }
 
 std::string to_string(const TargetState& state) {

@@ -67,6 +67,14 @@ struct TargetVerdict {
   std::string text{};  ///< whole sentences
 };
 
+struct BackupRecord;
+struct CurrentMembers;
+
+/// The endpoints may lead to another cluster, whose data the plan would replace.
+/// Errors: kFailedPrecondition if the cluster that responds has data, but neither the ID nor a
+/// member of the backup, and the user has not named the members.
+Result<void> require_related(const BackupRecord& backup, const CurrentMembers& current);
+
 /// A cluster that is down passes, and so does one that has started empty.
 TargetVerdict judge_target(const ExpectedTarget& expected, const Survey& survey);
 

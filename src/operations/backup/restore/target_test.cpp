@@ -3,6 +3,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "backup/record.hpp"
+#include "backup/restore/current_members.hpp"
+
 namespace etcdmon::backup {
 namespace {
 
@@ -15,6 +18,25 @@ Sighting sighting(std::uint64_t id, std::int64_t revision, bool has_leader,
 
 ExpectedTarget planned_for(std::string_view state) {
   return {.cluster = "prod", .states = {parse_target_state(state).value()}, .backup_revision = 50};
+}
+
+TEST(RestoreTarget, MustBeRelatedToTheBackupUnlessItIsEmptyOrNamed) {
+  const std::vector<model::MemberEntry> prod{{.peer_urls = {"a"}}, {.peer_urls = {"b"}}};
+  const std::vector<model::MemberEntry> other{{.peer_urls = {"c"}}};
+  const BackupRecord backup{.cluster_id = ClusterId{7}, .members = prod};
+  const struct {
+    const char* about;
+    CurrentMembers current;
+    bool is_accepted;
+  } table[] = {
+      {"staging", {.members = other, .revision = 9, .has_answer = true, .id = ClusterId{8}}, false},
+      {"moved", {.members = other, .revision = 9, .has_answer = true, .id = ClusterId{7}}, true},
+      {"restored", {.members = prod, .revision = 9, .has_answer = true, .id = ClusterId{8}}, true},
+      {"empty", {.members = other, .revision = 1, .has_answer = true, .id = ClusterId{8}}, true},
+      {"named", {.members = other, .wanted = other, .revision = 9, .has_answer = true}, true},
+      {"down", {.members = other, .revision = 9}, true}};
+  for (const auto& row : table)
+    EXPECT_EQ(require_related(backup, row.current).has_value(), row.is_accepted) << row.about;
 }
 
 TEST(RestoreTarget, IsComparedWithThePlan) {

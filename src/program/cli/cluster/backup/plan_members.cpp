@@ -87,8 +87,8 @@ backup::CurrentMembers find_members(backup::Job& job, const BackupRequest& reque
   auto current =
       backup::current_members(view ? view->get() : nullptr, cluster.known, cluster.distribution);
   if (view) current.survivor = find_survivor(job.loop(), *view);
-  if (const auto id = view ? (*view)->observation.membership.cluster_id : std::nullopt)
-    job.identify(*id);
+  if (view) current.id = (*view)->observation.membership.cluster_id;
+  if (current.id) job.identify(*current.id);
   current.wanted = request.plan.members;
   // The default address may be that of a monitor for other clusters.
   if (current.members.empty() && !invocations_like(*request.start_up).config_file.empty())
