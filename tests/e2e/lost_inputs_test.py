@@ -9,6 +9,7 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
 from harness import MonitorCase, Receiver, free_port  # noqa: E402
+from harness.certificates import Authority  # noqa: E402
 
 
 class LostInputs(MonitorCase):
@@ -83,6 +84,24 @@ class LostInputs(MonitorCase):
         url.unlink()
         self.wait("the secret", lambda: str(url) in self.own_alerts().get("FileUnusable", ""))
         self.wait("both servers", lambda: {"HistoryDelayed", "RedisUnavailable"} <= self.own_alerts().keys())
+
+    def test_a_certificate_on_a_share_that_hangs(self):
+        (share := self.folder / "share").mkdir()
+        Authority.create(self.folder).issue(share / "api")
+        self.configure(alerts=self.alerts, api={"tls": {"cert_file": str(share / "api.crt"), "key_file": str(share / "api.key")}})
+        self.start_monitor()
+
+        def alerts():
+            """Each new connection makes the monitor look at its certificate."""
+            url = f"https://127.0.0.1:{self.port}/api/v1/alerts?cluster=etcd-monitor"
+            return subprocess.run(["curl", "-sk", "--noproxy", "*", "--max-time", "10", url], stdout=subprocess.PIPE, text=True).stdout
+        self.wait("the API", alerts)
+        # Nothing serves this file system, so each access waits until it is closed.
+        with open("/dev/fuse", "r+b", buffering=0) as fuse:
+            options = f"fd={fuse.fileno()},rootmode=40000,user_id=0,group_id=0"
+            subprocess.run(["mount", "-i", "-t", "fuse", "-o", options, "share", share], check=True, pass_fds=[fuse.fileno()])
+            self.addCleanup(subprocess.run, ["umount", "--lazy", "--no-canonicalize", share], check=True)
+            self.wait("the alert", lambda: "could not be read within" in alerts(), 90)
 
 
 if __name__ == "__main__":

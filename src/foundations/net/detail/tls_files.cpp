@@ -1,6 +1,7 @@
 #include "net/detail/tls_files.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <cstdio>
 #include <cstdlib>
 #include <map>
@@ -9,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "async/call_within.hpp"
 #include "base/service_copy.hpp"
 #include "net/detail/certificate.hpp"
 #include "net/tls_server.hpp"
@@ -93,17 +95,29 @@ FileStamp stamp_of(const std::string& path) {
   return os::file_status(readable_path(path)).value_or(FileStamp{});
 }
 
-}  // namespace
-
-std::vector<FileStamp> ReloadableFiles::stamps() const {
-  std::vector<FileStamp> all(paths_.size());
-  std::ranges::transform(paths_, all.begin(), stamp_of);
+std::vector<FileStamp> stamps_of(const std::vector<std::string>& paths) {
+  std::vector<FileStamp> all(paths.size());
+  std::ranges::transform(paths, all.begin(), stamp_of);
   return all;
 }
 
+// A share that hangs must not stop the loop. nullopt: this look or an earlier one has not returned.
+std::optional<std::vector<FileStamp>> stamps_in_time(const std::vector<std::string>& paths) {
+  constexpr std::chrono::milliseconds kLongestLook{500};
+  thread_local const auto kIsLooking = std::make_shared<std::atomic<bool>>(false);
+  if (kIsLooking->exchange(true)) return std::nullopt;
+  return async::call_within(kLongestLook, [paths, is_looking = kIsLooking] {
+    auto all = stamps_of(paths);
+    *is_looking = false;
+    return all;
+  });
+}
+
+}  // namespace
+
 Result<void> ReloadableFiles::load_first() {
   // Before reading, so that a file that changes during the read is read again next time.
-  stamps_ = stamps();
+  stamps_ = stamps_of(paths_);
   looked_at_ = std::chrono::steady_clock::now();
   return load_again();
 }
@@ -111,15 +125,15 @@ Result<void> ReloadableFiles::load_first() {
 void ReloadableFiles::refresh(SteadyTime now) {
   if (now - looked_at_ < kLookAgain) return;
   looked_at_ = now;
-  auto current = stamps();
-  if (current == stamps_ && reload_error_.empty()) return;
+  auto current = stamps_in_time(paths_);
+  if (!current || (*current == stamps_ && reload_error_.empty())) return;
   if (const auto loaded = load_again(); !loaded) {
     // This may be half of a rotation, with a new certificate and an old key. Retried at the next
     // check.
     reload_error_ = loaded.error().message;
     return;
   }
-  stamps_ = std::move(current);
+  stamps_ = *std::move(current);
   reload_error_.clear();
 }
 

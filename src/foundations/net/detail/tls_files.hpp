@@ -40,8 +40,6 @@ class ReloadableFiles {
   virtual Result<void> load_again() = 0;
 
  private:
-  std::vector<FileStamp> stamps() const;
-
   std::vector<std::string> paths_;
   std::vector<FileStamp> stamps_;
   SteadyTime looked_at_;
