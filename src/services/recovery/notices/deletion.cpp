@@ -49,7 +49,7 @@ struct DeletionLogFormat {
     field("prefixes", deletion.prefixes);
     field("other_prefixes", deletion.has_other_prefixes);
     field("over", deletion.is_over);
-    field.optional("cluster_id", deletion.cluster_id);
+    field.sparse("cluster_id", deletion.cluster_id);
   }
 
   static void fields(DeletionLog::Attempt& attempt, auto& field) {
