@@ -17,7 +17,8 @@ TEST(Completion, KnowsEveryCommandWithItsWordsAndFlags) {
   EXPECT_THAT(completions_of("etcd-monitor "), Not(Contains("complete"))) << "it is for shells";
   EXPECT_THAT(completions_of("etcd-monitor --endp"), ElementsAre("--endpoints="));
   EXPECT_THAT(completions_of("etcd-monitor config "),
-              ElementsAre("check", "docs", "init", "schema", "show"));
+              ElementsAre("check", "docs", "grafana-dashboard", "init", "prometheus-rules",
+                          "schema", "show"));
   EXPECT_THAT(completions_of("etcd-monitor check --time"), ElementsAre("--timeout="));
   EXPECT_THAT(completions_of("etcd-monitor top --endp"), ElementsAre("--endpoints="));
   EXPECT_THAT(completions_of("etcd-monitor alerts sil"), ElementsAre("silence"));

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "app/file_check.hpp"
 #include "app/settings_check.hpp"
 #include "app/settings_reference.hpp"
 #include "backup/archive.hpp"
@@ -56,6 +57,7 @@ Result<Exit> check_settings(const ConfigOptions& options) {
   if (auto links = link_warning(loaded.settings); !links.empty())
     warnings.push_back(std::move(links));
   auto errors = start_errors(loaded.settings, warnings);
+  if (const auto empty = app::empty_file_issue(loaded)) errors.push_back(config::to_string(*empty));
   std::ranges::move(service_errors(loaded.settings), std::back_inserter(errors));
   std::ranges::move(backup_errors(loaded.settings), std::back_inserter(errors));
   auto notes = change_log_notes(loaded.settings);

@@ -62,7 +62,8 @@ InitOptions::InitOptions() {
 
 Words InitOptions::main_flags() const {
   auto names = PrintOptions::main_flags();
-  for (const auto* const rare : {"storage-directory", "backup-etcd-dir"}) std::erase(names, rare);
+  for (const auto* const rare : {"storage-directory", "backup-etcd-dir", "api-host"})
+    std::erase(names, rare);
   return names;
 }
 

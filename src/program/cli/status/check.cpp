@@ -15,6 +15,7 @@
 #include "app/invocations.hpp"
 #include "async/when_all.hpp"
 #include "base/printable_text.hpp"
+#include "base/shell_word.hpp"
 #include "base/units.hpp"
 #include "cli/commands.hpp"
 #include "cli/status/check_down.hpp"
@@ -251,7 +252,11 @@ std::vector<const model::ClusterView*> checked_views(
 // Without a monitor, `status` runs this check.
 std::string last_lines_of_check(const std::vector<const CheckResult*>& results,
                                 const CheckOptions& options) {
-  if (options.command != "status") return "For more, ask a running monitor: etcd-monitor status\n";
+  if (options.command != "status") {
+    const auto* const file = options.given.last("config");
+    return fmt::format("For more, ask a running monitor: etcd-monitor status{}\n",
+                       file == nullptr ? "" : " --config=" + shell_word(*file));
+  }
   return follow_up_text(
       choose_follow_up(checked_views(results), *invocations_of_check(options.start)));
 }

@@ -76,7 +76,7 @@ Command check_restore_target_command() {
           .notes =
               "Exit code 0: the cluster is as planned, empty or down; 1: it is another cluster, or "
               "has other members; 2: it has recovered, or its state cannot be read.",
-          .is_minor = true};
+          .is_for_programs = true};
 }
 
 }  // namespace etcdmon::cli

@@ -414,7 +414,7 @@ Command backup_command() {
           "--rehearse=test1,test2,test3\n"
           "  etcd-monitor backup extract --config=/etc/etcd-monitor/config.yaml "
           "--at=2026-12-20T03:12:00Z --file=prod.db\n"
-          "  etcd-monitor backup extract --backup-directory=/var/backups/etcd --cluster-name=prod "
+          "  etcd-monitor backup extract --backup-directory=/var/backups/etcd --cluster=prod "
           "--rev=48211\n"
           "  etcd-monitor backup fetch --config=/etc/etcd-monitor/config.yaml --file=prod.db\n",
       .subcommands = {
