@@ -183,10 +183,12 @@ const Subject* Situation::quorum_that_lists(const Subject& subject) const {
            entry_of(subject, other.answered_members()) != nullptr;
   };
   if (const auto* const keeper = quorum_for(subject)) return lists(*keeper) ? keeper : nullptr;
-  // A cluster with another id would reject it.
-  if (!subject.cluster().none()) return nullptr;
   const auto found = std::ranges::find_if(subjects_, lists);
-  return found == subjects_.end() ? nullptr : &*found;
+  if (found == subjects_.end()) return nullptr;
+  // A cluster with another id would reject it. But members that come back empty after a restore
+  // get another id too, and then it may have the only copy of their data.
+  const bool is_left_over = !subject.is_running() && is_older_by_records(subject, *found).is_yes();
+  return subject.cluster().none() || is_left_over ? &*found : nullptr;
 }
 
 const Subject* Situation::lister_for(const Subject& subject) const {

@@ -125,6 +125,13 @@ TEST(OnlyCopy, IsFoundWhateverTheLogsSay) {
          facts.loss.emplace();
        },
        saves_both},
+      {"and a restore had given it another cluster id",
+       [](StartFacts& facts) {
+         forget_first_member(facts);
+         facts.loss.emplace();
+         facts.sites[0].report.starts = {served_at(1, true, "new", 0xd)};
+       },
+       saves_both},
       {"their disks were rolled back", [](StartFacts& facts) { facts.is_rolled_back = true; },
        copies_first},
       {"they lack what the monitor has seen", [](StartFacts& facts) { facts.known.revision = 7; },
