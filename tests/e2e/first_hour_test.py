@@ -272,11 +272,12 @@ class Secured(Terminal):
             "alerts": {"slack": {"enabled": True, "webhook_url": self.webhook},
                        "webhook": {"enabled": True, "url": self.webhook, "headers": ["Authorization: planted-header"],
                                    "body": '{"token": "planted-body"}'},
-                       "exec": {"enabled": True, "command": ["sh", "-c", "echo planted-argument >&2; exit 1"]}}}))
+                       # The monitor masks the arguments, but cannot know that the rest of the output is a secret.
+                       "exec": {"enabled": True, "command": ["sh", "-c", "echo planted-argument $(echo cynagrq-bhgchg | tr a-z n-za-m) >&2; exit 1"]}}}))
         self.start("etcd-monitor --config=monitor.yaml", ready="found prod")
         self.shell(f"for i in $(seq 100); do {self.root} put 'planted key/planted-'$i <<<$(yes planted-value | head -c 300000); done")
         wait_for(lambda: "planted key/" in json.dumps(self.api("cluster/status")), PATIENCE, "a next step that names the keys", pause=0.5)
-        wait_for(lambda: "planted-argument" in json.dumps(self.api("events")), PATIENCE, "an event that quotes the program", pause=0.5)
+        wait_for(lambda: "planted-output" in json.dumps(self.api("events")), PATIENCE, "an event that quotes the program", pause=0.5)
         self.type(f"etcd-monitor alerts note {self.api('incidents')['incidents'][0]['id']} --comment=planted-note")
         self.api("kv?key=planted%20key/planted-1")
         wait_for(lambda: self.api("metrics/history?metric=db_size_bytes")["series"], PATIENCE, "a history", pause=0.5)
