@@ -56,6 +56,7 @@ TABLE: Dict[str, Row] = {
     "anomalies unmute": Row("db_size_bytes", cluster=True, runs=False),
     "api": Row("/api/v1/cluster/leader", cluster=True, runs=False, no_json="prints the response as it is"),
     "backup *": Row(cluster=True, runs=False),
+    "backup delete": Row("prod.db", cluster=True, runs=False),
     "backup extract": Row("--rev=2", cluster=True, runs=False),
     "backup list": Row(cluster=True),
     "bench *": Row(cluster=True, runs=False),
