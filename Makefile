@@ -124,7 +124,7 @@ install: build  ## Install below PREFIX (default /usr/local), honours DESTDIR
 MANIFEST = build/$(RELEASE)/install_manifest$(if $(LIBRARIES),,_program).txt
 uninstall:  ## Stop and remove the service, and remove what install put there
 	@test -f $(MANIFEST) || { echo "no $(MANIFEST): nothing is known to be installed"; exit 1; }
-# Only a service whose unit is about to be removed: another one may be the package's. An older program has no `service remove`.
+# Only a service whose unit is about to be removed: another one may be the package's. It is stopped even if `service remove` fails.
 	@unit=$$(grep '/etcd-monitor\.service$$' $(MANIFEST)); \
 	if [ -z "$(DESTDIR)" ] && [ "$$unit" -ef "$$(systemctl show --value -p FragmentPath etcd-monitor.service 2>/dev/null)" ]; then \
 	  "$$(grep '/bin/etcd-monitor$$' $(MANIFEST))" service remove || systemctl disable --now etcd-monitor.service; fi
