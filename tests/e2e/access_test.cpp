@@ -139,7 +139,8 @@ TEST_F(Access, NothingIsReadableWithoutPermission) {
     const auto& [method, path] = routes[i];
     SCOPED_TRACE(testing::Message() << method << ' ' << path);
     // Starting a count does not return any key.
-    const bool shows_keys = path.starts_with("/api/v1/kv") && path != "/api/v1/kv/prefixes/count";
+    const bool shows_keys = path == "/api/v1/writes" ||
+                            (path.starts_with("/api/v1/kv") && path != "/api/v1/kv/prefixes/count");
     const bool for_admins = path == "/api/v1/audit" || path == "/api/v1/config" || shows_keys;
     EXPECT_EQ(statuses["no token"][i], "401");
     EXPECT_EQ(statuses["unknown token"][i], "401");

@@ -92,12 +92,12 @@ TEST_F(AlertStories, EachDeliveryAttemptIsListed) {
 }
 
 TEST_F(AlertStories, ATestMessageReportsEachStep) {
-  receiver_.when("/hook", FakeHttpServer::Reply{.status = 404, .body = "no such hook"});
+  receiver_.when("/hook", FakeHttpServer::Reply{.status = 404, .body = "no such channel"});
   const auto tried = kit::run_command(
       {kit::monitor_binary(), "alerts", "test", "webhook", "--config=" + config()});
   EXPECT_EQ(tried.status.code, 1);
   EXPECT_THAT(tried.out, AllOf(HasSubstr("connect   ok"), HasSubstr("HTTP 404"),
-                               HasSubstr("not delivered: HTTP 404: no such hook")));
+                               HasSubstr("not delivered: HTTP 404: no such channel")));
   Monitor monitor({.flags = {"--config=" + config()}});
   const auto answer = json::parse(kit::run_checked(
       {"curl", "-sS", "-d", R"({"channel": "webhook"})", monitor.url("/api/v1/alerts/test")}));

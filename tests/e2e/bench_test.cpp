@@ -330,12 +330,14 @@ TEST(BenchStops, BelowFourFifthsOfTheQuotaWithLargeValues) {
 }
 
 TEST(BenchStops, EarlyIfItCannotReadTheQuota) {
-  EtcdCluster cluster({.members = 1, .quota_bytes = 128U << 20U});
-  const kit::ClosedPort nothing;
-  const auto run = kit::run_command(
-      {kit::monitor_binary(), "bench", "write", "--value-size=100KiB", "--duration=20s", "--force",
-       "--endpoints=" + cluster.endpoint(0), "--metrics-url=http://" + nothing.address()},
-      {}, 60s);
+  // With this flag, the client port does not serve /metrics.
+  EtcdCluster cluster({.members = 1,
+                       .flags = {{"listen-client-http-urls", "http://127.0.0.1:0"}},
+                       .quota_bytes = 128U << 20U});
+  const auto run =
+      kit::run_command({kit::monitor_binary(), "bench", "write", "--value-size=100KiB",
+                        "--duration=20s", "--force", "--endpoints=" + cluster.endpoint(0)},
+                       {}, 60s);
   EXPECT_EQ(run.status.code, 4) << run.out << run.err;
   EXPECT_THAT(run.out + run.err, HasSubstr("the quota is unknown: the database uses"));
   const auto status = json::parse(cluster.etcdctl({"endpoint", "status", "-w=json"}))[0]["Status"];

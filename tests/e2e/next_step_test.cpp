@@ -129,6 +129,10 @@ TEST_P(NextStep, ReplacesALostMember) {
   for (const auto& flag : start["flags"]) etcd_flags.push_back(flag.get<std::string>());
   etcd_flags.push_back("--data-dir=" + (folder_.path() / "new").string());
   const kit::Program etcd(etcd_flags);
+  // The command has only the old ID, so it learns the name when the new member has joined.
+  ASSERT_TRUE(kit::eventually([&] { return etcd.err().find("published") != std::string::npos; },
+                              std::chrono::seconds(30)))
+      << etcd.err();
   const auto done = paste(next.command + " --yes");
   EXPECT_EQ(done.status.code, 0) << next.command << done.out << done.err << etcd.err();
   EXPECT_THAT(done.out, HasSubstr("Done: 3 of 3 voters up"));

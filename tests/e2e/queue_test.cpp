@@ -116,7 +116,7 @@ TEST_F(Queue, TwoMonitorsOnOneRedisNotifyOnce) {
 }
 
 TEST_F(Queue, DeadLettersAreListedRetriedAndDropped) {
-  receiver_.when("/hook", FakeHttpServer::Reply{.status = 404, .body = "no such hook"});
+  receiver_.when("/hook", FakeHttpServer::Reply{.status = 404, .body = "no such channel"});
   auto running = monitor("a", "");
   const auto alerts = [&](std::vector<std::string> words) {
     words.insert(words.begin(), {kit::monitor_binary(), "alerts", "dead"});
@@ -127,7 +127,7 @@ TEST_F(Queue, DeadLettersAreListedRetriedAndDropped) {
   cluster_.raise_alarm(0, "NOSPACE");
   ASSERT_TRUE(kit::eventually([&] { return !receiver_.requests("/hook").empty(); }, 20s));
   ASSERT_TRUE(kit::eventually(
-      [&] { return alerts({}).out.find("HTTP 404: no such hook") != std::string::npos; }));
+      [&] { return alerts({}).out.find("HTTP 404: no such channel") != std::string::npos; }));
   ASSERT_TRUE(kit::eventually([&] {
     return kit::fetch(running.url("/metrics"))
                .body.find("etcdmon_outbox_dead_letters{channel=\"webhook\"} 0") ==

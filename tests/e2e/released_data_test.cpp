@@ -62,6 +62,11 @@ alerts:
   rules: [{alert: Down, expr: "etcdmon_member_up == 0", for: 0s, labels: {severity: critical}}]
 )";
 
+// The pager of the recording, as one more key of `alerts`.
+std::string pager_at(const std::string& url) {
+  return "  pagerduty: {enabled: true, routing_key: key, url: \"" + url + "/v2/enqueue\"}\n";
+}
+
 // Every metric that the release stored, as `history export` printed them: one answer in each line.
 nlohmann::json by_metric(const std::string& lines) {
   auto answers = nlohmann::json::object();
@@ -189,15 +194,17 @@ constexpr const char* kDeletions = "/api/v1/kv/deletions";
 const std::set<std::string> kNamesOfMembers = {"member"};
 
 TEST_P(ReleasedData, FilesKeepEveryRecord) {
-  const auto monitor = start_on_files();
+  // The pages of a pager that is no longer configured would be closed.
+  const auto monitor =
+      start_on_files(has("state/sent.jsonl") ? pager_at("http://" + unreachable_.address()) : "");
   std::vector<RecordedAnswer> answers = {
       // The texts and value of an alert are stored when its state changes, not with each
-      // evaluation; alerts-history.json has them. A headline, a next step and the folding
-      // describe the running cluster.
+      // evaluation; alerts-history.json has them. A headline, a next step, the folding, the
+      // rank and the end of a problem describe the running cluster.
       {"state/alerts.json",
        "/api/v1/alerts",
        {"view_version", "timestamp", "summary", "detail", "value", "text", "headline", "next",
-        "folded_into", "related"}},
+        "folded_into", "related", "rank", "problem_ended_at"}},
       {"state/alerts-history.json", "/api/v1/alerts/history"},
       {"state/alerts-acks.json", "/api/v1/alerts/acks"},
       {"state/alerts-deliveries.json", "/api/v1/alerts/deliveries"},
@@ -258,9 +265,7 @@ TEST_P(ReleasedPages, AreResolvedUnderTheirKeysAndNotRepeated) {
     return keys;
   };
   const kit::EtcdCluster cluster({.members = 3});
-  const auto monitor = start_on_files(
-      "  pagerduty: {enabled: true, routing_key: key, url: \"" + pager.url() + "/v2/enqueue\"}\n",
-      cluster.endpoint(0));
+  const auto monitor = start_on_files(pager_at(pager.url()), cluster.endpoint(0));
   EXPECT_TRUE(kit::eventually([&] { return keys_with("resolve") == open; }, 150s))
       << monitor.with_output("a page is still open");
   EXPECT_THAT(keys_with("trigger"), IsEmpty());
@@ -328,13 +333,22 @@ TEST_P(ReleasedFleetAndBackups, ANewMonitorContinuesFromTheTablesOfAPair) {
   await_takeover(monitor);
   expect_kept(monitor, {"postgres/silences.json", "/api/v1/silences"});
   expect_kept(monitor, incident_in("postgres/incident.json"));
-  if (has("postgres/writes.json")) expect_kept(monitor, writes_in("postgres/writes.json"));
+  // The token may not read the names of keys.
+  const auto expect_kept_for_admin = [&monitor](const RecordedAnswer& answer) {
+    const auto page = kit::fetch(monitor.url(answer.path), {"-u", first_line("state/login.txt")});
+    EXPECT_THAT(lost_values(json(answer.file), nlohmann::json::parse(page.body), answer.ignored),
+                IsEmpty());
+  };
+  if (has("postgres/writes.json")) {
+    auto writes = writes_in("postgres/writes.json");
+    writes.ignored.insert("shows_keys");  // it depends on the role
+    expect_kept_for_admin(writes);
+  }
   if (!has("postgres/deletions.json")) return;
-  // The token may not read the names of keys. The backups of the fleet were not recorded.
-  const auto deletions = kit::fetch(monitor.url(kDeletions), {"-u", first_line("state/login.txt")});
-  EXPECT_THAT(lost_values(json("postgres/deletions.json"), nlohmann::json::parse(deletions.body),
-                          {"backup", "in_change_log", "recovery", "command"}),
-              IsEmpty());
+  // The backups of the fleet were not recorded.
+  expect_kept_for_admin({"postgres/deletions.json",
+                         kDeletions,
+                         {"backup", "in_change_log", "recovery", "command", "search_command"}});
 }
 
 TEST_P(ReleasedFleetAndBackups, ABackupIsListedVerifiedAndPlanned) {
@@ -420,8 +434,9 @@ TEST_P(ReleasedDeletion, IsListedWithWhatSavesItsValues) {
                (!listed[0]["backup"].is_null() || listed[0]["in_change_log"] == true);
       },
       20s, "the backup or change log of the deletion", kDeletions);
-  // These two are written for each request, and the command has the path of the configuration.
-  expect_kept(monitor, {"state/deletions.json", kDeletions, {"recovery", "command"}});
+  // These are written for each request, and the commands have the path of the configuration.
+  expect_kept(monitor,
+              {"state/deletions.json", kDeletions, {"recovery", "command", "search_command"}});
 }
 
 TEST_P(ReleasedDeletion, ItsBackupAndTheSavedHistoryRestoreTheKeys) {
