@@ -283,7 +283,7 @@ TEST_F(StateStoreTest, ARepairSavesTheReadableRecords) {
     change.put.push_back({RecordKind::kAlert, fmt::format("{:04}", i), std::string(100, 'x')});
   ASSERT_TRUE(run(store->commit(change)));
   EXPECT_TRUE(store::check_state(path())) << "also while a monitor runs";
-  ASSERT_TRUE(store::copy_state(path(), dir_.file("copy.db")));
+  ASSERT_TRUE(store::copy_state(path(), dir_.file("copy.db"), store::IfExists::kRefuse));
   EXPECT_EQ(store::repair_state(path(), {}).error().code, ErrorCode::kUnavailable);
   close(store);
   EXPECT_EQ(store::repair_state(path(), {})->aside, "") << "there is nothing to repair";
