@@ -42,8 +42,16 @@ void merge(const Problem& from, Problem& problem) {
 
 // nullptr: there is no problem, present or ended.
 const Problem* first_of(const Problems& problems) {
-  const auto& list = problems.present.empty() ? problems.ended : problems.present;
-  return list.empty() ? nullptr : &list.front();
+  if (!problems.present.empty()) return &problems.present.front();
+  const auto& ended = problems.ended;
+  // Only a newer problem takes the place of a loss, whatever its rank.
+  const auto loss = std::ranges::find_if(ended, [&ended](const Problem& one) {
+    return is_loss(one) && std::ranges::none_of(ended, [&one](const Problem& other) {
+             return other.since > one.since;
+           });
+  });
+  if (loss != ended.end()) return &*loss;
+  return ended.empty() ? nullptr : &ended.front();
 }
 
 Headline not_known(const ClusterView& cluster) {
