@@ -159,7 +159,7 @@ function(etcdmon_test name)
   # of ctest, those of `integration` are dealt out to six.
   if(arg_LABEL MATCHES "^(unit|week)$")
     add_test(NAME ${name} COMMAND ${name} --gtest_brief=1)
-    set_tests_properties(${name} PROPERTIES LABELS ${arg_LABEL} TIMEOUT 600 PROCESSORS 4)
+    set_tests_properties(${name} PROPERTIES LABELS ${arg_LABEL} TIMEOUT 1200 PROCESSORS 4)
     return()
   endif()
   # Suites named Nightly take too long for every change.

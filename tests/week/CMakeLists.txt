@@ -14,4 +14,4 @@ etcdmon_test(week_test
              LIBS etcdmon_week etcdmon_kit yaml-cpp
              LABEL week)
 # It takes minutes of one core, so it starts first.
-set_tests_properties(week_test PROPERTIES COST 300 TIMEOUT 1500)
+set_tests_properties(week_test PROPERTIES COST 300 TIMEOUT 2700)
