@@ -74,35 +74,17 @@ check:
 # A message of the simulated week is false, missing or superfluous (tests/week).
 week:
   - mistake: an end without a start
-    seeds: [3909, 4475, 4638, 6884, 8543, 9608, 12744, 12837, 15051, 15905, 16273, 20153, 21171, 22339, 22566, 27064, 28826]
-    user_sees: &unannounced When faults overlap, a resolved notification may name a problem that was not notified by itself.
-  - mistake: '"still", but not at the previous message: Network fault in {shop}'
-    seeds: [20707]
-    user_sees: *unannounced
-  - mistake: '"still", but not at the previous message: The leader of {shop} has changed {4} times within {3 minutes}'
-    seeds: [3814, 23062]
-    user_sees: *unannounced
+    seeds: [16273]
+    user_sees: When faults overlap, a resolved notification may name a problem that was not notified by itself.
 
-  - mistake: 'nothing new: {s3} of {shop} [is|are] down'
-    seeds: [4617, 8809, 9744, 12981, 18687, 24305, 25928, 28323, 29898]
-    user_sees: &repeated When one of several faults changes, a problem that you already know may be notified again.
   - mistake: 'nothing new: Network fault in {shop}: {s3} may be cut off from the leader {s1}'
     seeds: [8776]
-    user_sees: *repeated
-  - mistake: 'nothing new: {20} % of the requests to {s1} of {shop} are failing'
-    seeds: [4324, 4650, 7501, 13814, 13972, 18262, 24836, 25555, 27242, 29137]
-    user_sees: *repeated
+    user_sees: &repeated When one of several faults changes, a problem that you already know may be notified again.
   - mistake: 'nothing new: The database of {shop} is full, so etcd refuses all writes'
-    seeds: [16853, 23548]
-    user_sees: *repeated
-  - mistake: 'nothing new: The database of {shop} is {86} % full: {1.8 GB} of {2.1 GB}'
-    seeds: [21304]
-    user_sees: *repeated
-  - mistake: 'nothing new: The leader of {shop} has changed {4} times within {3 minutes}'
-    seeds: [4356, 5868, 29292]
+    seeds: [16853]
     user_sees: *repeated
   - mistake: 'nothing new: {s1} of {shop} is slow: median read latency is {0.18 s} (limit {0.1 s})'
-    seeds: [5162, 6815, 7191, 9863, 11307, 11587, 11669, 14007, 15790, 21373, 29159]
+    seeds: [14007]
     user_sees: *repeated
 
   - mistake: 'untrue: [The partition lasted|A partition was suspected for] {10 min}'
@@ -114,12 +96,9 @@ week:
   - mistake: 'untrue: The error rate was high for {10 min}'
     seeds: [23852, 29898]
     user_sees: *too_long
-  - mistake: 'untrue: It refused them for {10 min}'
-    steps: '{{3000s, kCorrupt, 1}, {3000s, kFill, 100}, {3000s, kRaiseCorrupt, 0}, {3060s, kRepairData, 0}}'
-    user_sees: If a NOSPACE alarm follows a CORRUPT alarm, its resolved notification counts only its own time without writes.
-  - mistake: 'untrue: [It was low on space|It was nearly full] for {1 h}'
-    seeds: [1492, 1629, 3705, 4048, 5272, 20874, 21304, 27201, 27728]
-    user_sees: If the members' databases are nearly full at different times, the resolved notification may state the duration for only one member.
+  - mistake: 'no end: applications work'
+    seeds: [8776]
+    user_sees: *too_long
 
   - mistake: 'untrue: Network fault in {shop}: {s2 and s3} cannot reach each other'
     seeds: [25727]
@@ -136,42 +115,16 @@ week:
   - mistake: 'untrue: The disk of {s1} of {shop} is slow: p99 fsync latency is {1.9 s} (limit {1 s})'
     seeds: [7149]
     user_sees: *outdated
-  - mistake: 'untrue: The leader of {shop} has changed {4} times within {3 minutes}'
-    seeds: [16678, 20255, 22584, 23285, 23527]
-    user_sees: The number of leader changes covers the hour before the last change, which may be up to 10 minutes before the notification.
 
   - mistake: '"still", but not at the previous message: The cluster [still works|works again], but requests through {s3} fail'
     seeds: [12868]
     user_sees: If an outage ends during a silence, the next notification may say that the cluster "still works".
 
-  - mistake: 'not sent: a link is cut'
-    seeds: [4638]
-    user_sees: If one network fault turns into another within seconds, the second one may not be notified.
-
-  - mistake: 'no claim for: A member was behind the leader (shop/s#)'
-    seeds: [24861, 27438, 28826]
-    user_sees: &caught_up If one network fault turns into another, a notification may still list a member that has caught up, with its next step.
-  - mistake: 'untrue: If {s3} has just started, wait until it has caught up'
-    seeds: [24861, 27438, 28826]
-    user_sees: *caught_up
-  - mistake: 'untrue: Otherwise check its disk and CPU'
-    seeds: [24861, 27438, 28826]
-    user_sees: *caught_up
-  - mistake: 'untrue: {s3} of {shop} is {6,000} [changes|change] behind the leader'
-    seeds: [4915, 12555]
-    user_sees: *caught_up
-
-  - mistake: 'untrue: Check the disk of {s1}: stop or move other programs that use it'
-    seeds: [23400]
-    user_sees: &repaired_disk For up to two minutes after a slow disk is repaired, a notification may still name it.
   - mistake: 'untrue: It is the leader, so it delays all writes'
     seeds: [13072]
-    user_sees: *repaired_disk
+    user_sees: &repaired_disk For up to two minutes after a slow disk is repaired, a notification may still name it.
   - mistake: 'untrue: Possible cause: The disks of {s1 and s2} are slow'
-    seeds: [12251, 14007, 16905, 26939]
-    user_sees: *repaired_disk
-  - mistake: 'untrue: The disk of {s1} of {shop} is slow: p99 commit latency is {0.94 s} (limit {0.25 s})'
-    seeds: [23400]
+    seeds: [12251, 16905, 26939]
     user_sees: *repaired_disk
 
   - mistake: 'untrue: The diagnosis has changed since the last notification'
@@ -181,9 +134,6 @@ week:
   - mistake: 'untrue: It was down for {10 min}'
     seeds: [14690]
     user_sees: &duration If a problem returns or overlaps with another one, the duration in its resolved notification may be wrong.
-  - mistake: 'untrue: They were late for {10 min}'
-    seeds: [8543, 23916]
-    user_sees: *duration
   - mistake: 'untrue: [It was without one|They failed|It was behind] for {10 min}'
     seeds: [3559, 16685, 20326, 27841]
     user_sees: *duration

@@ -176,6 +176,25 @@ TEST_P(OutboxContract, AResolvedMessageIsNotReplaced) {
   EXPECT_THAT(keys("slack"), testing::ElementsAre("a"));
 }
 
+TEST_P(OutboxContract, AWaitingPageIsOnlyReplacedByAMessageWithThatPage) {
+  const auto paging = [](const char* page, int second) {
+    auto message = note("pager", "a", model::NotificationKind::kChanged, second);
+    message.destination = "service";
+    message.alerts.at(0).page = page;
+    return message;
+  };
+  push({paging("member", 1)});
+  push({paging("outage", 2)});
+  push({paging("outage", 3)});
+  for (const auto* summary : {"sent at 1", "sent at 3"}) {
+    const auto next = claim("pager");
+    ASSERT_EQ(next.size(), 1U);
+    EXPECT_EQ(next[0].notification.alerts.at(0).summary, summary);
+    ASSERT_TRUE(settle(next[0], {.kind = Settlement::Kind::kDelivered}));
+  }
+  EXPECT_THAT(keys("pager"), testing::IsEmpty());
+}
+
 TEST_P(OutboxContract, ANotificationIsNotReplacedWhileItIsSent) {
   push({note("slack", "a")});
   const auto sending = claim("slack");

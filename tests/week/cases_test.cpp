@@ -253,7 +253,7 @@ const FaultCase kFaultCases[] = {
       "down.",
       "CRITICAL: 68 % of the requests to s3 of shop are failing.",
       "Resolved: s1 of shop is responding again. It was down for 20 min. Not resolved: 25 % of the "
-      "requests to s3 of shop are failing.",
+      "requests to s2 of shop are failing.",
       "Resolved: Requests to s2 of shop are succeeding again. The error rate was high for 9 min 40 "
       "s."}},
     {"AnotherMemberStopsWhenOneReturns",
@@ -378,8 +378,8 @@ const FaultCase kFaultCases[] = {
      {"CRITICAL: the TLS certificate of s1 of shop expires within an hour.",
       "CRITICAL: the TLS certificate of s1 of shop has expired, so connections fail.",
       "Resolved: the TLS certificate of s1 of shop was replaced. It had been expired for 2 "
-      "min. Not resolved: The TLS certificate of s3 of shop expires in 1 h. Not resolved: The TLS "
-      "certificate of s1 of shop expires in 1 h. 1 more problem is open.",
+      "min. Not resolved: The TLS certificate of s1 of shop expires in 1 h. Not resolved: The TLS "
+      "certificate of s2 of shop expires in 1 h. 1 more problem is open.",
       "Warning: s3 of shop is down. The cluster still works, but stops if one more member fails.",
       "Resolved: s3 of shop is responding again. It was down for 10 min.",
       "Resolved: the TLS certificate of s1 of shop was replaced. The warning lasted 26 min."}},
@@ -501,7 +501,7 @@ const FaultCase kFaultCases[] = {
       {5032s, kStart, 2},
       {5065s, kStart, 3}},
      {"Warning: s2 of shop is down. The cluster still works, but stops if one more member fails.",
-      "Now firing: s3 of shop is down. Now firing: 97 % of the requests to s1 of shop are failing. "
+      "Now firing: s3 of shop is down. "
       "Resolved: s2 of shop is responding again. It was down for 1 h 16 min."}},
     {"CertificateExpiresDuringAReplacement",
      {{2400s, kStop, 3},

@@ -25,6 +25,13 @@ std::string time_of(WallTime at) {
   return to_rfc3339(std::chrono::floor<std::chrono::seconds>(at)).substr(11, 8);
 }
 
+// Late heartbeats are only an early sign: they do not say that requests are slow.
+bool names_only_heartbeats(const std::set<std::string>& named) {
+  return std::ranges::all_of(named, [](const std::string& subject) {
+    return subject.find("heartbeats") != std::string::npos;
+  });
+}
+
 Level believed_level(const auto& open, const std::string& cluster) {
   auto level = Level::kFine;
   for (const auto& [key, incident] : open) {
@@ -177,6 +184,10 @@ bool MessageCheck::has_reason(const model::Notification& message, const Paragrap
                                    std::ranges::count(first.details.members, member.name) == 0;
                           }) &&
       first.claim != nullptr && first.claim->level == Level::kSlow)
+    return true;
+  if (first.claim != nullptr && first.claim->level == Level::kSlow &&
+      names_only_heartbeats(known->second.named) &&
+      !known->second.named.contains(subject_of(first)))
     return true;
   // A rise to critical is news everywhere. At a pager, each severity may decide who is woken.
   if (paragraph.severity > known->second.severity &&

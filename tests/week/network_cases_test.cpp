@@ -35,9 +35,7 @@ const FaultCase kNetworkCases[] = {
       "Resolved: Requests to s3 of shop are succeeding again. The error rate was high for 9 min 50 "
       "s. Not "
       "resolved: s2 of shop is down.",
-      "Resolved: s2 of shop is responding again. It was down for 10 min.",
-      "Resolved: the cluster shop can tolerate a member failure again. It had no redundancy for 20 "
-      "min."}},
+      "Resolved: s2 of shop is responding again. It was down for 10 min."}},
     {"MemberIsReplacedAfterTwoPartitions",
      {{0s, kCutLink, 2},
       {0s, kHang, 2},

@@ -142,6 +142,28 @@ TEST(FixedFailures, StayFixed) {
       random_steps(12407),
       random_steps(3645),
       random_steps(1019),
+      // Good news keeps a muted problem open, so its end has a start.
+      random_steps(3909),
+      random_steps(12744),
+      // The lost redundancy belongs to the member that is down, not to a partition that it hides.
+      random_steps(4617),
+      random_steps(9744),
+      // Failing requests are no news when those of another member can no longer be seen.
+      random_steps(7501),
+      // One duration for the databases of all members.
+      random_steps(1492),
+      random_steps(21304),
+      {{3000s, kCorrupt, 1},
+       {3000s, kFill, 100},
+       {3000s, kRaiseCorrupt, 0},
+       {3060s, kRepairData, 0}},
+      // What the status shows as ended is not listed.
+      random_steps(16678),
+      random_steps(24861),
+      // One network fault turns into another.
+      random_steps(4638),
+      // A message that waits for the pager keeps the page of a hidden problem.
+      random_steps(15905),
       // Problems with different causes are different incidents.
       {{1200s, kSlowDisk, 3}, {1560s, kIsolate, 2}, {2100s, kHealNetwork, 0}},
       random_steps(7804),

@@ -126,7 +126,7 @@ void Simulation::wait_for_pager(model::Notification notification) {
         return each.channel == notification.channel && each.dedup_key == notification.dedup_key;
       });
   const bool is_replaced = newest != waiting_.rend() && newest->status == notification.status &&
-                           std::ranges::none_of(newest->alerts, &model::NotifiedAlert::resolved);
+                           store::can_replace(*newest, notification);
   if (!is_replaced) return waiting_.push_back(std::move(notification));
   notification.kind = std::min(notification.kind, newest->kind);
   *newest = std::move(notification);
@@ -200,9 +200,11 @@ void Simulation::start_again(bool is_state_lost) {
   // Rules wait for their data.
   check_.mute({}, {}, now(), now() + 2min);
   start_notifier();
+  auto notified = saved(store::Kind::kNotified);
+  for (auto& group : saved(store::Kind::kGroup)) notified.push_back(std::move(group));
   const notify::AlertNotifier::Saved before{
       .alerts = value_of(notify::AlertNotifier::Saved::parse_alerts(saved(store::Kind::kAlert))),
-      .groups = saved(store::Kind::kGroup),
+      .notified = std::move(notified),
       .silences = saved(store::Kind::kSilence),
       .acknowledgements = saved(store::Kind::kAcknowledgement),
       .incidents =

@@ -57,6 +57,8 @@ struct Alert {
   std::optional<WallTime> cleared_at{};
   /// Its problem ended while the monitor was not running, so its length is a lower bound.
   bool is_end_unobserved = false;
+  /// Its built-in rule has seen the problem end, and the summary says how long it lasted.
+  bool is_end_seen = false;
   /// Of an outage that returned before its alert resolved: how long writes worked in between.
   Duration paused{0};
   std::optional<WallTime> returned_at{};  ///< of such an outage: when it last returned

@@ -1,6 +1,7 @@
 // model/notification.hpp: a message about alerts to one channel.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -62,9 +63,8 @@ struct NotifiedAlert {
   WallTime starts_at;
   std::optional<WallTime> ends_at;  ///< once resolved
   std::string acknowledged_by{};    ///< the user who acknowledged it; empty: no user has
-  /// Resolved in the group of this message only: another group still reports it to the same
-  /// channel. For pagers: other alerts keep its page open.
-  bool fires_elsewhere = false;
+  bool fires_elsewhere = false;     ///< it is resolved, but other alerts keep its page open
+  bool is_implied = false;          ///< for people, the message's other alerts say enough about it
 
   bool operator==(const NotifiedAlert&) const = default;
 };
@@ -85,6 +85,7 @@ struct Notification {
   bool got_worse = false;  ///< since the last message to this channel: impact or severity
   /// In messages that begin with an end: what is still wrong, one sentence each.
   std::vector<std::string> remains{};
+  std::size_t leading_remains = 0;  ///< so many of them come before the good news in a title
   /// Never empty. The first one names the message: the cause, or the alert that has just ended.
   std::vector<NotifiedAlert> alerts;
   WallTime created_at;

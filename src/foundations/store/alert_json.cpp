@@ -88,6 +88,7 @@ struct AlertFormat {
     field.sparse("resolved_at", alert.resolved_at, kUnixNanos);
     field.sparse("cleared_at", alert.cleared_at, kUnixNanos);
     field.sparse("is_end_unobserved", alert.is_end_unobserved);
+    field.sparse("is_end_seen", alert.is_end_seen);
     field.sparse("returned_at", alert.returned_at, kUnixNanos);
     field.only_if(alert.paused > Duration(0), "paused", alert.paused, kNanos);
     presence_field(alert.member_state, field);
@@ -113,6 +114,7 @@ struct AlertFormat {
     field.sparse("impact", alert.impact, kParsedBy<model::parse_impact>);
     advice_field(alert.next, alert.next, field);
     field.sparse("goes_on", alert.fires_elsewhere);
+    field.sparse("implied", alert.is_implied);
   }
 
   static void fields(Notification& message, auto& field) {
@@ -128,6 +130,7 @@ struct AlertFormat {
     field.optional("created_at", message.created_at, kUnixNanos);
     field.sparse("got_worse", message.got_worse);
     field.sparse("remains", message.remains);
+    field.only_if(message.leading_remains > 0, "leading_remains", message.leading_remains);
     field.sparse("destination", message.destination);
     field.sparse("undelivered", message.undelivered);
     field.only_if(message.repeat_interval > Duration(0), "repeat_interval", message.repeat_interval,

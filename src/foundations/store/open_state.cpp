@@ -35,9 +35,9 @@ Result<Change> read_current_state(const std::string& path) {
   Change change;
   if (version == 0) return change;
   if (auto checked = detail::check_integrity(database); !checked) return std::move(checked).error();
-  for (const auto kind :
-       {Kind::kAlert, Kind::kSilence, Kind::kAcknowledgement, Kind::kGroup, Kind::kIncident,
-        Kind::kBackup, Kind::kMonitor, Kind::kUser, Kind::kApiToken, Kind::kEvent}) {
+  for (const auto kind : {Kind::kAlert, Kind::kSilence, Kind::kAcknowledgement, Kind::kGroup,
+                          Kind::kNotified, Kind::kIncident, Kind::kBackup, Kind::kMonitor,
+                          Kind::kUser, Kind::kApiToken, Kind::kEvent}) {
     ETCDMON_TRY(const auto records, detail::select_records(database, kind));
     change.put.insert(change.put.end(), records.begin(), records.end());
   }

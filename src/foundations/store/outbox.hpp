@@ -98,8 +98,9 @@ class Outbox {
 
   /// Stores all of them or none; they are on disk when this returns. If the newest waiting
   /// notification of the same channel and key has the same status, it is replaced and keeps its
-  /// place, because only the newest state matters. It keeps its kind if that is more urgent. One
-  /// with a resolved alert is not replaced: later messages do not repeat it.
+  /// place, because only the newest state matters. It keeps its kind if that is more urgent. It is
+  /// not replaced if later messages would not repeat its news: the end of an alert, or the page of
+  /// a problem that a worse one now hides.
   /// Errors: kResourceExhausted: the queue or the disk is full; kUnavailable: the backend cannot be
   ///         reached. Retrying is safe.
   virtual Task<Result<void>> push(std::vector<model::Notification> notifications) = 0;

@@ -119,6 +119,8 @@ std::string_view name_of(Kind kind) {
       return "acknowledgement";
     case Kind::kGroup:
       return "group";
+    case Kind::kNotified:
+      return "notified";
     case Kind::kIncident:
       return "incident";
     case Kind::kBackup:

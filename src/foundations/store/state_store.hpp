@@ -30,7 +30,8 @@ enum class Kind : std::uint8_t {
   kAlert,            ///< by alert id: a pending or firing alert
   kSilence,          ///< by silence id
   kAcknowledgement,  ///< by alert id
-  kGroup,            ///< by group key: what was sent to its channels, and when
+  kGroup,            ///< by group key: what releases up to 0.10.0 stored instead of kNotified
+  kNotified,         ///< by cluster and problem: what channels were told of it, and when
   kIncident,         ///< by incident id: open ones, and the newest that have ended
   kBackup,           ///< by cluster: when the last backup was reported
   kMonitor,          ///< by name: state of the monitor itself

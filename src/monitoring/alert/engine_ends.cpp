@@ -93,10 +93,12 @@ void note_missing(AlertRecord& record, const Rule& rule, bool is_in_doubt,
   }
 }
 
-// From the beginning of the problem until its end.
-Duration lasted(const Alert& alert) {
-  return std::max<Duration>(std::chrono::seconds(1),
-                            *alert.cleared_at - alert.pending_since - alert.paused);
+std::string resolved_summary(const Alert& alert, const ActiveRule& active, const RuleInput& input,
+                             bool has_values) {
+  auto ending = ending_of(alert);
+  ending.has_values = has_values;
+  return active.user ? ended_user_text(alert, ending, active.user->has_summary())
+                     : ended_text(input, alert, ending);
 }
 
 }  // namespace
@@ -220,11 +222,8 @@ void Engine::resolve_missing(Slot& slot, Now now, const RuleInput& input, Events
     }
     if (firing && has_pending_cause(alert)) return false;
     if (firing) {
-      const Ending ending{lasted(alert), !unread, alert.is_end_unobserved};
-      resolve(*record,
-              slot.active.user ? ended_user_text(alert, ending, slot.active.user->has_summary())
-                               : ended_text(input, alert, ending),
-              now, events);
+      alert.is_end_seen = !unread && !slot.active.user;
+      resolve(*record, resolved_summary(alert, slot.active, input, !unread), now, events);
     }
     reorder();
     ended.emplace_back(alert.id);

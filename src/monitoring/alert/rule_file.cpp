@@ -15,9 +15,9 @@ using config::Node;
 
 namespace {
 
-class Reader : private NodeReader {
+class RuleFileReader : private NodeReader {
  public:
-  Reader(std::string source, promql::Retention retention)
+  RuleFileReader(std::string source, promql::Retention retention)
       : NodeReader(std::move(source)), retention_(retention) {}
 
   RuleFile run(std::string_view text) {
@@ -164,7 +164,7 @@ NodeReader::Texts NodeReader::texts_of(const Node* node, const std::string& path
 
 RuleFile parse_rule_file(std::string_view text, const std::string& source,
                          promql::Retention retention) {
-  return Reader(source, retention).run(text);
+  return RuleFileReader(source, retention).run(text);
 }
 
 }  // namespace etcdmon::alert

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "alert/routing/notification_router.hpp"
+#include "alert/problem/problem_record.hpp"
 #include "alert/rule_file.hpp"
 #include "alert/rule_settings.hpp"
 #include "alert/testing/scene.hpp"

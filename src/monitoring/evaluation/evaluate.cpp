@@ -110,6 +110,25 @@ model::MaintenancePtr follow_maintenance(const ClusterView& view, const Input& i
   return std::make_shared<const model::Maintenance>(std::move(followed));
 }
 
+void record_problems(State& state, const alert::RuleInput& evidence, ClusterView& view,
+                     Events& events) {
+  events.problems = state.problems.note(view);
+  view.problems = state.problems.current();
+  if (!state.incidents) return;
+  events.records = state.book.step(
+      {events.alerts, state.engine.state(), *state.incidents, &view, &evidence, events.cluster},
+      view.observation.at);
+}
+
+void conclude_view(State& state, model::Diagnosis diagnosis, const alert::RuleInput& evidence,
+                   ClusterView& view) {
+  auto ranked = alert::rank_view(view, std::move(diagnosis));
+  auto lead = alert::choose_lead(view, ranked, state.engine, evidence);
+  view.conclusion =
+      alert::conclude(view, std::move(ranked), std::move(lead), state.limits, state.published.get(),
+                      state.incidents ? &*state.incidents : nullptr);
+}
+
 // The last assessment of a predecessor is valid until there is a new one.
 bool can_publish(const State& state, const ClusterView& view) {
   const bool is_awaited = !state.has_judged_health && state.published->assessment.healthy;
@@ -173,16 +192,11 @@ Evaluation evaluate(State state, Input input, const alert::Thresholds& threshold
   output.events.open_causes = state.causes.take_unsaved(now.steady);
   explain_incidents(state, output.events);
   view.maintenance = follow_maintenance(view, input, state);
-  output.events.problems = state.problems.note(view);
-  view.problems = state.problems.current();
+  record_problems(state, evidence, view, output.events);
 
   // What to say first, and what to do next.
   if (reports.is_health_unproven) model::doubt_health(reports.without_latency, view.assessment);
-  auto ranked = alert::rank_view(view, std::move(diagnosis));
-  auto lead = alert::choose_lead(view, ranked, state.engine, evidence);
-  view.conclusion =
-      alert::conclude(view, std::move(ranked), std::move(lead), state.limits, state.published.get(),
-                      state.incidents ? &*state.incidents : nullptr);
+  conclude_view(state, std::move(diagnosis), evidence, view);
 
   output.is_published = can_publish(state, view);
   if (view.assessment.healthy) state.has_judged_health = true;
@@ -196,6 +210,8 @@ Events end_all(State& state, Now now) {
   state.causes.end_all(state.published->cluster, events.cluster);
   events.open_causes = state.causes.take_unsaved(now.steady);
   explain_incidents(state, events);
+  if (state.incidents)
+    events.records = state.book.step({events.alerts, state.engine.state(), *state.incidents}, now);
   return events;
 }
 

@@ -11,9 +11,9 @@
 #include "alert/cause/cause_recorder.hpp"
 #include "alert/engine.hpp"
 #include "alert/headline/problem_recorder.hpp"
-#include "alert/incident/incident_book.hpp"
 #include "alert/live_source.hpp"
 #include "alert/metric_limits.hpp"
+#include "alert/restored_alerts.hpp"
 #include "collect/judge/judge.hpp"
 #include "model/cluster_view.hpp"
 
@@ -44,6 +44,7 @@ struct State {
   alert::LiveSource series;  ///< has the places of the series that users' rules select
   alert::CauseRecorder causes;
   alert::ProblemRecorder problems;
+  alert::ProblemBook book;
   /// nullopt: none are kept, as in a single check.
   std::optional<alert::IncidentBook> incidents{std::in_place};
   bool had_slow_disk = false;  ///< as in alert::Circumstances

@@ -1,6 +1,7 @@
 #include "notify/console.hpp"
 
 #include <algorithm>
+#include <memory>
 #include <utility>
 
 #include <fmt/format.h>
@@ -117,7 +118,7 @@ Console::Line Console::line_of(std::string_view word, const model::NotifiedAlert
 void Console::print(Line line) {
   if (options_.structured) return;
   auto text = std::move(line.text);
-  auto& last_advice = clusters_[line.cluster].advice;
+  auto& last_advice = advice_[line.cluster];
   if (line.recovered) last_advice.clear();
   if (!line.advice.empty() && line.advice != last_advice) {
     text += " " + line.advice;
@@ -154,45 +155,34 @@ void Console::print(const model::Notification& message) {
   }
 }
 
-void Console::note(const model::ClusterView& view) {
-  router_.note_judgement(view.cluster, view.assessment);
-}
-
-void Console::print(const std::string& cluster, const std::vector<AlertEvent>& events,
-                    std::span<const alert::IncidentRecord> incidents,
-                    const alert::EngineState& state, Now now) {
-  constexpr std::chrono::seconds kUpdateValuesEvery{10};
-  auto& known = clusters_[cluster];
-  auto& routed = known.routed;
-  router_.note_incidents(incidents, now);
+void Console::print(const std::vector<AlertEvent>& events,
+                    std::span<const alert::ProblemPtr> problems, Now now) {
   for (const auto& event : events) {
     write_to_log(event);
     const auto& alert = event.alert;
-    // Users' rules imply nothing, and an alert from before a restart is unknown to the router.
-    const bool is_routed = event.what == AlertEvent::What::kResolved
-                               ? routed.contains(alert.id)
-                               : alert::find_rule(alert.rule) != nullptr;
-    if (is_routed) {
-      routed.insert(alert.id);
-      router_.handle(event, now);
-    }
     const bool is_pending = event.what == AlertEvent::What::kPending;
-    if (is_pending ? logger_.enabled(log::Level::kDebug) : !is_routed)
+    // Users' rules imply nothing, and an alert from before a restart is not printed again.
+    if (alert.state == model::AlertState::kFiring && alert::find_rule(alert.rule) != nullptr)
+      routed_.insert(alert.id);
+    if (is_pending ? logger_.enabled(log::Level::kDebug) : !routed_.contains(alert.id))
       print(line_of(word_of(event.what), alert::to_notified(alert), event.at));
   }
-  if (known.evidence.has_changed(state) || !events.empty() ||
-      now.steady - known.values_updated_at >= kUpdateValuesEvery) {
-    known.values_updated_at = now.steady;
-    std::erase_if(routed, [&](const std::string& id) {
-      const auto found = state.find(id);
-      if (found == state.end())
-        router_.forget_pending(id);
-      else
-        router_.update(found->second.alert, now);
-      return found == state.end();
-    });
-  }
+  for (const auto& problem : problems) route(*problem, now);
   for (const auto& message : router_.step(now).notifications) print(message);
+}
+
+void Console::route(const alert::ProblemRecord& problem, Now now) {
+  const auto is_routed = [this](const alert::Report& one) {
+    return routed_.contains(one.alert->id);
+  };
+  if (std::ranges::none_of(problem.reports, is_routed)) return;
+  auto copy = std::make_shared<alert::ProblemRecord>(problem);
+  for (auto& report : copy->reports) {
+    report.answer = {};  // a new cause has the line of its event
+    if (problem.is_over()) routed_.erase(report.alert->id);
+  }
+  const alert::ProblemPtr routed = std::move(copy);
+  router_.note_problems({&routed, 1}, now);
 }
 
 void Console::write_to_log(const AlertEvent& event) const {

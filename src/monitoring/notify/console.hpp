@@ -8,13 +8,11 @@
 #include <string>
 #include <vector>
 
-#include "alert/engine_state.hpp"
 #include "alert/routing/notification_router.hpp"
 #include "base/log.hpp"
 #include "model/alert.hpp"
 #include "model/cluster_view.hpp"
 #include "model/event.hpp"
-#include "notify/evidence_watch.hpp"
 
 namespace etcdmon::notify {
 
@@ -36,22 +34,13 @@ class Console {
   };
   Console(Options options, Logger logger);
 
-  /// Call it after each step of the cluster's engine, as AlertNotifier::handle_step().
-  void print(const std::string& cluster, const std::vector<model::AlertEvent>& events,
-             std::span<const alert::IncidentRecord> incidents, const alert::EngineState& state,
-             Now now);
-  /// Call it for each new view. It prints nothing, but an end is printed only while it is true.
-  void note(const model::ClusterView& view);
+  /// Call it after each step of an engine, with the result of its alert::ProblemBook.
+  void print(const std::vector<model::AlertEvent>& events,
+             std::span<const alert::ProblemPtr> problems, Now now);
   /// `view`: of the step that has found the event; nullptr: there is none.
   void print(const model::Event& event, const model::ClusterView* view);
 
  private:
-  struct Cluster {
-    std::set<std::string> routed;  ///< ids of the alerts that the router knows
-    std::string advice;            ///< the last one that was printed, until something recovers
-    EvidenceWatch evidence;
-    SteadyTime values_updated_at{};  ///< in the router
-  };
   struct Line {
     WallTime at;
     model::Severity severity = model::Severity::kInfo;
@@ -64,6 +53,7 @@ class Console {
   };
 
   static Line line_of(std::string_view word, const model::NotifiedAlert& alert, WallTime at);
+  void route(const alert::ProblemRecord& problem, Now now);
   void print(const model::Notification& message);
   void print(Line line);
   void write_to_log(const model::AlertEvent& event) const;
@@ -71,7 +61,9 @@ class Console {
   Options options_;
   Logger logger_;
   alert::NotificationRouter router_;
-  std::map<std::string, Cluster> clusters_;
+  std::set<std::string> routed_;  ///< ids of the alerts that the router knows
+  /// By cluster: the last one that was printed, until something recovers.
+  std::map<std::string, std::string> advice_;
 };
 
 }  // namespace etcdmon::notify

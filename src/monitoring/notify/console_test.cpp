@@ -45,8 +45,8 @@ struct Terminal {
       state[event.alert.id].alert = event.alert;
       if (event.what == What::kResolved) state.erase(event.alert.id);
     }
-    const auto incidents = assign_incidents(book, events, state, now);
-    console.print("prod-a", events, incidents, state, now);
+    (void)assign_incidents(book, events, state, now);
+    console.print(events, problems.step({events, state, book}, now), now);
     return read();
   }
 
@@ -55,6 +55,7 @@ struct Terminal {
   Console console;
   alert::EngineState state;
   alert::IncidentBook book;
+  alert::ProblemBook problems;
   Now now{SteadyTime(1h), WallTime(1'760'178'600s)};
 };
 

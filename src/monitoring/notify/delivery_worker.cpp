@@ -259,6 +259,9 @@ Task<> DeliveryWorker::deliver(LaneState& lane, store::Lease lease) {
                            .status = outcome.status,
                            .why = outcome.why};
     options_.history.record(lease.notification, std::move(attempt), settlement);
+    const bool is_final = outcome.kind != Outcome::Kind::kRetry && outcome.undelivered.empty();
+    if (options_.on_settled && is_final)
+      options_.on_settled(lease.notification, outcome.delivered());
     if (!outcome.undelivered.empty()) {
       settlement.notification = lease.notification;
       settlement.notification->undelivered = std::move(outcome.undelivered);

@@ -62,6 +62,8 @@ class DeliveryWorker {
   using Firing = std::function<std::vector<model::NotifiedAlert>(const std::string& channel)>;
   /// An alert with its present texts, for messages that waited. nullopt: it does not fire.
   using Present = std::function<std::optional<model::NotifiedAlert>(const std::string& alert_id)>;
+  /// A message has arrived, or has been given up before any recipient got it.
+  using OnSettled = std::function<void(const model::Notification&, bool is_delivered)>;
   /// Waits until this monitor may send a message.
   using Confirm = std::function<Task<>()>;
   struct Options {
@@ -70,6 +72,7 @@ class DeliveryWorker {
     std::chrono::milliseconds give_up_after{std::chrono::hours(24)};
     Firing firing{};
     Present present{};
+    OnSettled on_settled{};
     Confirm confirm{};  ///< null: it always may
     store::AlertHistory history{};
     FormerPagers* former_pagers = nullptr;  ///< outlives the worker; null: there are none

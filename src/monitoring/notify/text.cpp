@@ -7,8 +7,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "alert/routing/cluster_alerts.hpp"
-#include "alert/routing/notified_problem.hpp"
 #include "alert/runbooks.hpp"
 #include "base/units.hpp"
 #include "base/url.hpp"
@@ -148,40 +146,18 @@ std::string headline_of(std::string_view state, const NotifiedIncident& incident
   return fmt::format("{}: {}", state, sentence);
 }
 
-// Each problem and each sentence once: several members and rules may report the same fault. An
-// effect is listed only if applications notice more of it than of what has been named. A message
-// about an end lists only what has ended.
+// Each sentence once. A message about an end lists only what has ended.
 std::vector<std::string> further_alerts(const NotifiedIncident& incident) {
   const auto& first = *incident.alerts.front();
-  const auto& named = first.resolved ? first : incident.cause();
-  std::set<std::string> known{sentence_of(named)};
-  // By NotifiedAlert::resolved.
-  std::map<bool, alert::NotifiedProblems> listed{
-      {named.resolved, {alert::notified_problem_of(named)}}};
+  std::set<std::string> known{sentence_of(first)};
   std::vector<std::string> texts;
   for (const auto* alert : incident.alerts) {
-    const auto problem = alert::notified_problem_of(*alert);
-    auto& problems = listed[alert->resolved];
-    const bool is_own = !alert::is_consequence(problem) && alert::is_over(problem, problems);
-    const bool adds_impact =
-        !alert->resolved && std::ranges::all_of(problems, [&problem](const auto& other) {
-          return other.impact < problem.impact;
-        });
-    const bool is_listed = alert->resolved == first.resolved && (is_own || adds_impact);
-    auto text = sentence_of(*alert);
-    if (!is_listed || !known.insert(text).second) continue;
-    problems.push_back(problem);
-    texts.push_back(truncated(std::move(text), kMaxListedText));
+    if (alert->is_implied || alert->resolved != first.resolved) continue;
+    if (auto text = sentence_of(*alert); known.insert(text).second)
+      texts.push_back(truncated(std::move(text), kMaxListedText));
   }
   limit_list(texts, kMaxListed);
   return texts;
-}
-
-// Good news does not name a consequence that is about to end, so advice on it would puzzle readers.
-bool has_only_unnamed_consequence(const Notification& notification,
-                                  const NotifiedIncident& incident) {
-  return incident.begins_with_end() && notification.remains.empty() &&
-         alert::is_consequence(alert::notified_problem_of(incident.cause()));
 }
 
 std::string rules_of(const NotifiedIncident& incident) {
@@ -306,7 +282,8 @@ std::string title(const Notification& notification) {
   auto state = news_of(notification, first);
   if (similar > 1) state += fmt::format(" ({} problems)", similar);
   const auto& remains = notification.remains;
-  const auto known = std::ranges::find_if_not(remains, &alert::leads_title);
+  const auto known =
+      remains.begin() + static_cast<long>(std::min(notification.leading_remains, remains.size()));
   std::vector<std::string> sentences(remains.begin(), known);
   sentences.push_back(headline_of(state, first));
   sentences.insert(sentences.end(), known, remains.end());
@@ -383,7 +360,7 @@ std::vector<MessagePart> parts_of(const Notification& notification, std::string_
     for (const auto& incident : incidents_of(notification)) {
       auto& part = parts.emplace_back(part_of(incident, external_url));
       if (parts.size() > 1) part.headline = headline_of(state_of(incident), incident);
-      if (has_only_unnamed_consequence(notification, incident)) {
+      if (incident.begins_with_end() && incident.cause().is_implied) {
         part.next = {};
         part.runbook.clear();
         part.detail.clear();

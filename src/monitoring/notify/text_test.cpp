@@ -80,6 +80,7 @@ TEST(Text, TitlesAreWhatAPhoneShows) {
               n.alerts[0].resolved = true;
               n.alerts[0].summary = "s1 of shop is fast again.";
               n.remains = {"Now firing: s3 of shop is down.", "Not resolved: s2 of shop is slow."};
+              n.leading_remains = 1;
             },
             "Now firing: s3 of shop is down. Resolved: s1 of shop is fast again. Not resolved: s2 "
             "of shop is slow."},
@@ -178,6 +179,7 @@ TEST(Text, ARuleIsListedOnceForAllMembers) {
   auto notification = test::member_down();
   notification.alerts.push_back(notification.alerts[2]);
   notification.alerts.back().summary = "The reads of shop take 0.4 s.";
+  notification.alerts.back().is_implied = true;
   notification.alerts.push_back(notification.alerts[0]);
   notification.alerts.back().rule = "etcdMembersDown";
   EXPECT_THAT(parts_of(notification, "", 10'000).at(0).list,
@@ -345,22 +347,16 @@ TEST(Text, TruncatedCutsBetweenCharacters) {
 }
 
 TEST(Text, GoodNewsHasNoStepForAConsequenceThatItDoesNotName) {
-  const struct {
-    const char* rule;
-    std::vector<std::string> remains;
-    bool has_step;
-  } table[] = {{"HighLatency", {}, false},
-               {"HighLatency", {"Not resolved: reads are slow."}, true},
-               {"RuleOfUser", {}, true}};
-  for (const auto& [rule, remains, has_step] : table) {
+  for (const bool has_step : {false, true}) {
+    const auto* const rule = "HighLatency";
     model::Notification message;
-    message.remains = remains;
     for (const auto* name : {"MemberHung", rule}) {
       auto& alert = message.alerts.emplace_back();
       alert.incident = "one";
       alert.rule = alert.detail = alert.runbook = alert.next.text = name;
     }
     message.alerts.front().resolved = true;
+    message.alerts.back().is_implied = !has_step;
     const auto part = parts_of(message, "", 3'000).at(0);
     for (const auto& text : {part.next.text, part.detail, part.runbook})
       EXPECT_EQ(text, has_step ? rule : "");
@@ -385,6 +381,7 @@ TEST(Text, ListsEachFactOfAnIncidentOnce) {
         alert.resolved = resolved;
         alert.severity = model::Severity::kWarning;
         alert.summary = alert.rule + " " + member + ".";
+        alert.is_implied = alert.rule == "HighLatency" && (resolved || alert.subject == "b");
       }
     }
     const auto part = parts_of(message, "", 3'000).at(0);

@@ -235,7 +235,7 @@ void ClusterMonitor::end_alerts() {
   auto& state = evaluator_.state;
   const auto ends = evaluation::end_all(state, SystemClock{}.now());
   if (auto* const notifier = listener_.notifier)
-    notifier->handle_step(name(), ends.alerts, ends.incidents, state.engine.state());
+    notifier->handle_step(name(), ends.alerts, ends.incidents, ends.records, state.engine.state());
   dispatch(ends);
 }
 
@@ -299,7 +299,7 @@ void ClusterMonitor::dispatch(const evaluation::Events& events) {
   for (const auto& event : events.alerts) {
     if (listener_.on_alert) listener_.on_alert(event);
   }
-  if (listener_.on_step) listener_.on_step(events, evaluator_.state.engine.state());
+  if (listener_.on_step) listener_.on_step(events);
 }
 
 // Commands and the library wait for fresh views, so only the daemon skips rounds.

@@ -37,7 +37,7 @@ class ClusterMonitor {
     std::function<void(const model::Event&)> on_event;
     std::function<void(const model::AlertEvent&)> on_alert;
     /// All events of a step, also if there are none, and the alerts after it.
-    std::function<void(const evaluation::Events&, const alert::EngineState&)> on_step{};
+    std::function<void(const evaluation::Events&)> on_step{};
     std::function<void(const model::ClusterViewPtr&)> on_view;
     /// Adds the maintenance that runs, and other work, to an input.
     std::function<void(evaluation::Input&)> add_planned_work{};

@@ -16,6 +16,7 @@ void append_events(evaluation::Events& later, evaluation::Events& all) {
   std::ranges::move(later.alerts, std::back_inserter(all.alerts));
   std::ranges::move(later.incidents, std::back_inserter(all.incidents));
   std::ranges::move(later.problems, std::back_inserter(all.problems));
+  std::ranges::move(later.records, std::back_inserter(all.records));
   if (later.open_causes) all.open_causes = std::move(later.open_causes);
 }
 
@@ -31,9 +32,8 @@ evaluation::Output evaluate_once(Evaluator& evaluator, evaluation::Input input) 
   evaluator.damage = output.wants.recovery;
   if (auto* const notifier = evaluator.notifier) {
     const auto& events = output.events;
-    const auto& cluster = output.view->cluster;
-    notifier->handle_judgement(cluster, output.view->assessment, events.cluster);
-    notifier->handle_step(cluster, events.alerts, events.incidents, state.engine.state());
+    notifier->handle_step(output.view->cluster, events.alerts, events.incidents, events.records,
+                          state.engine.state());
   }
   return std::move(output);
 }

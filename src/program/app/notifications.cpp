@@ -94,24 +94,27 @@ Notifications::Notifications(const Settings& settings, Dependencies dependencies
       scope_(parts_.executor, parts_.logger) {}
 
 notify::ChannelDelivery::Dependencies Notifications::delivery_dependencies() {
-  return {.executor = parts_.executor,
-          .outbound = parts_.outbound,
-          .outbox = outbox(),
-          .history = store::AlertHistory(parts_.log_event),
-          .firing =
-              [this](const std::string& channel) { return notifier_.router().firing_on(channel); },
-          .present = [this](const std::string& id) -> std::optional<model::NotifiedAlert> {
-            const auto* const alert = notifier_.router().find_firing(id);
-            if (alert == nullptr) return std::nullopt;
-            return alert::to_notified(*alert);
-          },
-          .confirm = parts_.state.fleet() == nullptr
-                         ? notify::DeliveryWorker::Confirm()
-                         : [fleet = parts_.state.fleet()] { return fleet->confirm_for_message(); },
-          .routing = notifier_.router().options(),
-          .is_outbox_shared = shared_queue_ != nullptr,
-          .registry = parts_.registry,
-          .logger = parts_.logger};
+  return {
+      .executor = parts_.executor,
+      .outbound = parts_.outbound,
+      .outbox = outbox(),
+      .history = store::AlertHistory(parts_.log_event),
+      .firing =
+          [this](const std::string& channel) { return notifier_.router().firing_on(channel); },
+      .present = [this](const std::string& id) -> std::optional<model::NotifiedAlert> {
+        const auto* const alert = notifier_.router().find_firing(id);
+        if (alert == nullptr) return std::nullopt;
+        return alert::to_notified(*alert);
+      },
+      .on_settled = [this](const model::Notification& message,
+                           bool is_delivered) { notifier_.note_delivery(message, is_delivered); },
+      .confirm = parts_.state.fleet() == nullptr
+                     ? notify::DeliveryWorker::Confirm()
+                     : [fleet = parts_.state.fleet()] { return fleet->confirm_for_message(); },
+      .routing = notifier_.router().options(),
+      .is_outbox_shared = shared_queue_ != nullptr,
+      .registry = parts_.registry,
+      .logger = parts_.logger};
 }
 
 Result<void> Notifications::start() {

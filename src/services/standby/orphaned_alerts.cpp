@@ -7,8 +7,9 @@
 
 #include <fmt/format.h>
 
+#include "alert/restored_alerts.hpp"
 #include "alert/routing/monitor_routes.hpp"
-#include "notify/sending/alert_records.hpp"
+#include "notify/sending/notified_records.hpp"
 #include "store/alert_json.hpp"
 
 namespace etcdmon::standby {
@@ -94,12 +95,13 @@ Task<std::vector<std::int64_t>> send_due_orphans(const SharedState& state,
 std::vector<model::Notification> orphans_of(const store::UnsharedDeliveries& sent,
                                             alert::RoutingOptions routing, Now now) {
   alert::NotificationRouter router(alert::with_monitor_routes(std::move(routing), {}));
-  alert::NotificationRouter::Saved saved;
-  for (const auto& record : sent.groups)
-    if (auto group = notify::parse_group(record, now, router.options()))
-      saved.groups.push_back(*std::move(group));
-  router.restore(std::move(saved), now);
-  router.resolve_missing({}, now);
+  // Without alerts, all of its problems end.
+  alert::RestoredAlerts none;
+  if (auto read = notify::parse_notified(sent.notified, now, router.options())) {
+    for (const auto& [id, problem] : read->problems) none.problems.restore(*problem.record);
+    router.restore({.problems = std::move(read->problems)}, now);
+  }
+  router.note_problems(none.problems.step({{}, none.alerts, none.incidents}, now), now);
   auto orphans = sent.queued;
   for (auto due = router.next_due(); due && *due - now.steady < kMaxResolveDelay;
        due = router.next_due()) {

@@ -6,7 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "alert/testing/router_scene.hpp"
-#include "notify/sending/alert_records.hpp"
+#include "notify/sending/notified_records.hpp"
 
 namespace etcdmon::standby {
 namespace {
@@ -24,8 +24,8 @@ store::UnsharedDeliveries sent_while_cut_off() {
     for (const auto& each : scene.last.notifications)
       sent.keys.emplace(each.channel, each.dedup_key);
   }
-  for (const auto& [key, group] : scene.last.changed)
-    sent.groups.push_back(notify::record_of(group.value()));
+  for (const auto& [id, problem] : scene.last.problems)
+    sent.notified.push_back(notify::record_of(problem.value()));
   return sent;
 }
 

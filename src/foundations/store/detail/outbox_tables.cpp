@@ -9,6 +9,7 @@
 
 #include "base/integer_text.hpp"
 #include "store/alert_json.hpp"
+#include "store/replacement.hpp"
 
 namespace etcdmon::store::detail {
 
@@ -95,8 +96,7 @@ Result<bool> OutboxTables::replace(const Notification& notification, Now now) {
   const bool leased = found && last.number(3) != 0;
   if (!found || leased || last.text(1) != name_of(notification.status)) return false;
   const auto before = parse_notification(last.text(2));
-  // Later messages do not repeat that an alert was resolved.
-  if (before && std::ranges::any_of(before->alerts, &model::NotifiedAlert::resolved)) return false;
+  if (before && !can_replace(*before, notification)) return false;
   const auto entry = last.number(0);
   auto update = database_->query("UPDATE outbox SET body = ?2 WHERE seq = ?1");
   const auto merged = before ? merge(*before, notification) : notification;

@@ -161,7 +161,10 @@ Result<UnsharedDeliveries> StateCopy::unshared_deliveries() {
     found.keys.emplace(attempts.text(2), attempts.text(3));
   }
   if (found.keys.empty()) return found;
-  ETCDMON_TRY(found.groups, detail::select_records(old, Kind::kGroup));
+  for (const auto kind : {Kind::kNotified, Kind::kGroup}) {
+    ETCDMON_TRY(const auto records, detail::select_records(old, kind));
+    found.notified.insert(found.notified.end(), records.begin(), records.end());
+  }
   auto queued = old.query("SELECT body FROM outbox ORDER BY seq");
   const auto read = [&queued] { return parse_notification(queued.text(0)); };
   ETCDMON_TRY(found.queued, queued.rows<model::Notification>(read));

@@ -42,7 +42,7 @@ std::int64_t state_format();
 struct UnsharedDeliveries {
   std::set<std::pair<std::string, std::string>> keys{};  ///< channel and deduplication key
   /// The rest is from the same state.db, and empty if there are no keys.
-  std::vector<Record> groups{};
+  std::vector<Record> notified{};  ///< what channels were told
   std::vector<model::Notification> queued{};
 };
 

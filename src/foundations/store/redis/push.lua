@@ -137,8 +137,27 @@ local function is_new(keys, n)
   return true
 end
 
--- Replaces the newest entry of the key where it waits, has the same status and no resolved alert:
--- later messages do not repeat that an alert of the group has ended.
+-- The set of the alerts' page keys, as in model::page_key().
+local function pages_of(body)
+  local pages = {}
+  for _, alert in ipairs(cjson.decode(body).alerts) do
+    pages[alert.page or alert.incident or alert.id] = true
+  end
+  return pages
+end
+
+-- Later messages repeat neither an end, nor the page of a problem that a worse one hides.
+local function can_replace(waiting, newer)
+  if string.find(waiting, '"resolved":true', 1, true) then return false end
+  if not string.find(waiting, '"destination":', 1, true) then return true end
+  local kept = pages_of(newer)
+  for page in pairs(pages_of(waiting)) do
+    if not kept[page] then return false end
+  end
+  return true
+end
+
+-- Replaces the newest entry of the key where it waits and has the same status.
 local function replace(keys, n)
   local newest = redis.call('LINDEX', keys.by_dedup .. n.dedup, -1)
   if not newest then return false end
@@ -146,14 +165,14 @@ local function replace(keys, n)
   local leased_until = redis.call('ZSCORE', keys.leased, newest)
   local waiting = redis.call('HGET', entry, 'body') or ''
   if leased_until and tonumber(leased_until) > at then return false end
-  if string.find(waiting, '"resolved":true', 1, true) then return false end
+  if not can_replace(waiting, n.body) then return false end
   if redis.call('HGET', entry, 'status') ~= n.status then return false end
   -- The channel has received neither: it stays a new alert, or an escalated one.
   local waiting_why = redis.call('HGET', entry, 'why')
   if waiting_why ~= 'new' and waiting_why ~= 'escalated' and n.why ~= 'updated' then
     redis.call('HSET', entry, 'why', n.why)
   end
-  -- Later messages do not repeat this news. Lua cannot decode the body: its times have 19 digits.
+  -- Later messages do not repeat this news. Lua cannot encode the body: its times have 19 digits.
   local body = n.body
   local news = '"got_worse":true'
   if string.find(waiting, news, 1, true) and not string.find(body, news, 1, true) then

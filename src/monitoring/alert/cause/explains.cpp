@@ -4,8 +4,10 @@
 #include <array>
 #include <chrono>
 #include <string>
+#include <tuple>
 
 #include "alert/cause/diagnosis.hpp"
+#include "alert/problem/problem_key.hpp"
 #include "alert/rule.hpp"
 #include "base/printable_text.hpp"
 
@@ -185,6 +187,20 @@ bool times_fit(const Fit& fit, WallTime since, std::optional<WallTime> until,
          effect.since <= since + delay;
 }
 
+ProblemKind family_of(ProblemKind kind) {
+  if (kinds::kLostMember.has(kind)) return ProblemKind::kMemberDown;
+  return kinds::kCertificates.has(kind) ? ProblemKind::kExpiringCertificate : kind;
+}
+
+// The fields of its ProblemKey.
+std::tuple<ProblemKind, std::string_view, std::string_view> identity_of(const ProblemRef& problem) {
+  // Each rule of these kinds measures something else.
+  constexpr auto kByRule =
+      table::kRequests | kinds::kGrowing | ProblemKind::kMemberMismatch | ProblemKind::kOther;
+  return {family_of(problem.kind), kByRule.has(problem.kind) ? problem.rule : std::string_view(),
+          problem.subject};
+}
+
 }  // namespace
 
 ProblemRef ref_of(std::string_view rule, std::string_view subject, WallTime since,
@@ -196,16 +212,17 @@ ProblemRef ref_of(std::string_view rule, std::string_view subject, WallTime sinc
 }
 
 bool is_same_kind(const ProblemRef& one, const ProblemRef& other) {
-  if (one.kind == other.kind) return one.kind != ProblemKind::kOther || one.rule == other.rule;
-  return kinds::kLostMember.has_both(one.kind, other.kind) ||
-         kinds::kCertificates.has_both(one.kind, other.kind);
+  return family_of(one.kind) == family_of(other.kind) &&
+         (one.kind != ProblemKind::kOther || one.rule == other.rule);
 }
 
 bool is_same_problem(const ProblemRef& one, const ProblemRef& other) {
-  // Each rule of these kinds measures something else.
-  constexpr auto kByRule = table::kRequests | kinds::kGrowing | ProblemKind::kMemberMismatch;
-  return one.subject == other.subject && is_same_kind(one, other) &&
-         (!kByRule.has(one.kind) || one.rule == other.rule);
+  return identity_of(one) == identity_of(other);
+}
+
+ProblemKey key_of(std::string_view rule, std::string_view subject) {
+  const auto [family, own_rule, own_subject] = identity_of(ref_of(rule, subject));
+  return {family, std::string(own_rule), std::string(own_subject)};
 }
 
 bool is_same_cause(const model::CauseKey& one, const model::CauseKey& other) {

@@ -4,19 +4,16 @@
 
 #include <chrono>
 #include <span>
-#include <tuple>
 #include <vector>
 
 #include "alert/headline/problem.hpp"
+#include "alert/headline/rank.hpp"
 
 namespace etcdmon::alert {
 
 /// A sudden loss has no end that could be measured, so it is a problem for at most this long.
 inline constexpr std::chrono::minutes kLossLasts{10};
 
-/// Sorts the worst problem first: data at risk, then by kind, by severity, and by what breaks ties.
-using Rank =
-    std::tuple<std::tuple<bool, HeadlineKind, bool, HeadlineKind>, int, bool, int, bool, WallTime>;
 Rank rank_of(const Problem& problem);
 
 /// Precondition: all of them have begun by `now`.

@@ -362,7 +362,8 @@ void IncidentBook::move(const std::string& alert_id, Part& part, Entry& to) {
 void IncidentBook::take_consequences(const model::Alert& cause, Now now) {
   const auto& added = parts_.at(cause.id);
   const auto lowers_redundancy = [](const Part& part) {
-    return part.problem.fires && can_produce(ref_of(part.problem), {ProblemKind::kFewerMembers});
+    return part.problem.fires && !part.problem.is_hidden &&
+           can_produce(ref_of(part.problem), {ProblemKind::kFewerMembers});
   };
   if (!lowers_redundancy(added)) return;
   const auto& ids = built_in_[cause.cluster];

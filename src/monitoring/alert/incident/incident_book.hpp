@@ -109,10 +109,4 @@ class IncidentBook {
   std::vector<std::string> moved_;
 };
 
-/// What the evaluation continues with after a restart.
-struct RestoredAlerts {
-  EngineState alerts{};
-  IncidentBook incidents{};
-};
-
 }  // namespace etcdmon::alert

@@ -13,7 +13,8 @@ using testing::IsEmpty;
 
 void set_basis(RouterScene& scene, const std::string& rule, const Basis& basis,
                const std::string& subject = "infra1") {
-  scene.router.set_basis(RouterScene::alert(rule, subject), basis, scene.now);
+  scene.books.alerts.at(RouterScene::alert(rule, subject).id).basis = basis;
+  scene.evaluate();
 }
 
 TEST(ChangedAnswer, IsNewsOnceItHasLasted) {

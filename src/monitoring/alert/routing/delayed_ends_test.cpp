@@ -68,7 +68,8 @@ struct DelayedEnd : RouterScene {
     std::vector<std::string> lines;
     for (auto left = duration; left > 0s; left -= 1s) {
       judged.at = now;
-      router.note_judgement("prod", judged);
+      books.view.emplace().assessment = judged;
+      evaluate();
       for (auto& line : run(1s)) lines.push_back(std::move(line));
     }
     return lines;
@@ -108,9 +109,8 @@ TEST(DelayedEnds, DoNotHideTheProblemThatRefutesThem) {
   lose_first_member(judged);
   EXPECT_THAT(scene.judge(judged, 60s), IsEmpty());
   scene.fire("MemberUnreachable", "a");
-  const auto lines = scene.judge(judged, 10min);
-  EXPECT_THAT(lines, testing::Contains(HasSubstr("MemberUnreachable/a")));
-  EXPECT_THAT(lines, testing::Not(testing::Contains(HasSubstr("MemberHung/a-"))));
+  EXPECT_THAT(scene.judge(judged, 10min), IsEmpty()) << "the reader knows that the member is lost";
+  EXPECT_THAT(scene.run(4h), ElementsAre("slack firing repeat: MemberUnreachable/a"));
 }
 
 TEST(DelayedEnds, WaitWhileTheirAlertFiresInAnotherIncident) {
@@ -129,6 +129,8 @@ TEST(DelayedEnds, AreSentIfTheClusterIsNoLongerJudged) {
   auto judged = three_serving_members();
   lose_leader(judged);
   EXPECT_THAT(scene.judge(judged, 2min), IsEmpty());
+  scene.books.view.reset();
+  scene.evaluate();
   EXPECT_THAT(scene.run(1h), ElementsAre("slack resolved resolved: QuorumLost/-"));
 }
 

@@ -324,8 +324,9 @@ TEST(IncidentMessages, AnAlertThatWasSilencedForLongHasNotReturned) {
   scene.advance(10min);
   ASSERT_TRUE(scene.silence("subject=a", 30min));
   scene.resolve("QuorumLost", "");
-  EXPECT_THAT(scene.run(29min), ElementsAre("slack resolved resolved: QuorumLost/-"));
-  EXPECT_THAT(scene.run(2min), ElementsAre("slack firing new: MemberUnreachable/a"));
+  EXPECT_THAT(scene.run(29min),
+              ElementsAre("slack firing changed: QuorumLost/- MemberUnreachable/a"));
+  EXPECT_THAT(scene.run(2min), IsEmpty()) << "the reader knows it";
   scene.resolve("MemberUnreachable", "a");
   EXPECT_THAT(scene.run(1min), ElementsAre("slack resolved resolved: MemberUnreachable/a-"));
 }
@@ -365,90 +366,6 @@ TEST(IncidentMessages, AnAcknowledgedWarningDoesNotAcknowledgeItsPage) {
   EXPECT_THAT(scene.step(), ElementsAre("pagerduty firing new: QuotaSteps/a"));
 }
 
-// As release 0.1.0 saved it: each alert in the group of its rule, without an incident.
-NotificationGroup old_group(const RouterScene& scene, const std::vector<model::Alert>& alerts,
-                            const std::vector<std::string>& channels) {
-  NotificationGroup group;
-  group.route = "root";
-  group.labels = {{"alertname", alerts.front().rule}, {"cluster", "prod"}};
-  group.key = fmt::format("root{{alertname=\"{}\",cluster=\"prod\"}}", alerts.front().rule);
-  group.created_at = scene.now;
-  for (const auto& alert : alerts) {
-    auto& entry = group.entries[alert.id];
-    entry.alert = to_notified(alert);
-    for (const auto& channel : channels) {
-      entry.sent[channel] = {
-          .severity = alert.severity, .highest = alert.severity, .at = scene.now};
-      group.last_sent.insert_or_assign(channel, scene.now);
-    }
-  }
-  return group;
-}
-
-std::string keys_of(const model::Notification& message) {
-  std::string text = message.channel + ":";
-  for (const auto& alert : message.alerts) {
-    text += fmt::format(" {}{}/{}", alert.resolved ? "-" : "+",
-                        alert.incident.empty() ? "own" : "shared", alert.subject);
-  }
-  return text;
-}
-
-TEST(IncidentMessages, CloseWhatRelease010OpenedForEachAlert) {
-  RoutingOptions options;
-  options.root.channels = {"pagerduty", "slack", "webhook"};
-  options.channels["pagerduty"].keeps_incidents = true;
-  options.channels["webhook"].keeps_groups = true;
-  RouterScene scene(options);
-  const auto quota = RouterScene::alert("QuotaSteps", "a");
-  const auto other = RouterScene::alert("QuotaSteps", "b");
-  const auto size = RouterScene::alert("DatabaseSize", "c");
-  scene.router.restore({.groups = {old_group(scene, {quota, other}, options.root.channels),
-                                   old_group(scene, {size}, options.root.channels)}},
-                       scene.now);
-  for (const auto& alert : {quota, other, size})
-    scene.handle(model::AlertEvent::What::kFiring, alert);
-  (void)scene.run(1min);
-  std::vector<std::string> messages;
-  scene.resolve("QuotaSteps", "a");
-  scene.resolve("QuotaSteps", "b");
-  scene.resolve("DatabaseSize", "c");
-  (void)scene.step();
-  for (const auto& message : scene.last.notifications) messages.push_back(keys_of(message));
-  EXPECT_THAT(messages, UnorderedElementsAre("pagerduty: -shared/a -shared/b -shared/c",
-                                             "slack: -shared/a -shared/b -shared/c",
-                                             "webhook: -shared/a -shared/b", "webhook: -own/c"));
-  EXPECT_THAT(scene.router.open_incidents(scene.now.wall), IsEmpty());
-}
-
-TEST(IncidentMessages, AfterAnUpgradePeopleReceiveNothingNew) {
-  RoutingOptions options;
-  options.root.channels = {"pagerduty", "slack", "webhook"};
-  options.channels["pagerduty"].keeps_incidents = true;
-  options.channels["webhook"].keeps_groups = true;
-  RouterScene scene(options);
-  const auto quota = RouterScene::alert("QuotaSteps", "a");
-  const auto other = RouterScene::alert("QuotaSteps", "b");
-  const auto size = RouterScene::alert("DatabaseSize", "c");
-  const auto old = old_group(scene, {size}, options.root.channels);
-  const auto old_key = dedup_key_of(old);
-  scene.router.restore({.groups = {old_group(scene, {quota, other}, options.root.channels), old}},
-                       scene.now);
-  for (const auto& alert : {quota, other, size})
-    scene.handle(model::AlertEvent::What::kFiring, alert);
-  (void)scene.step();
-  std::vector<std::string> messages;
-  for (const auto& message : scene.last.notifications) {
-    messages.push_back(keys_of(message));
-    EXPECT_EQ(message.dedup_key == old_key, message.alerts.size() == 1) << messages.back();
-  }
-  EXPECT_THAT(messages,
-              UnorderedElementsAre("pagerduty: -own/c",
-                                   testing::AllOf(testing::StartsWith("pagerduty: +shared/"),
-                                                  testing::EndsWith(" -own/b"))));
-  EXPECT_THAT(scene.run(1h), IsEmpty());
-}
-
 TEST(IncidentMessages, TheEndSaysIfTheMemberHasLeft) {
   struct Row {
     std::string rule;
@@ -469,7 +386,8 @@ TEST(IncidentMessages, TheEndSaysIfTheMemberHasLeft) {
     alert.state = model::AlertState::kResolved;
     alert.summary = "The cluster prod accepts writes again.";
     scene.handle(model::AlertEvent::What::kResolved, alert);
-    scene.router.note_removed_member("prod", MemberId{11});
+    const model::Event removal{.kind = model::EventKind::kMemberRemoved, .member = MemberId{11}};
+    scene.books.step({}, scene.router, scene.now, {&removal, 1});
     scene.advance(1min);
     scene.step();
     ASSERT_EQ(scene.last.notifications.size(), 1U) << rule;

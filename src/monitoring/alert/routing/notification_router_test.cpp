@@ -283,7 +283,7 @@ TEST(NotificationRouter, ListsTheAlertsThatAChannelShowsAsFiring) {
   scene.fire("HighLatency");
   EXPECT_THAT(known("slack"), IsEmpty());
   scene.step();
-  EXPECT_THAT(known("slack"), ElementsAre("HighLatency", "QuorumLost"));
+  EXPECT_THAT(known("slack"), UnorderedElementsAre("HighLatency", "QuorumLost"));
   EXPECT_THAT(known("email"), IsEmpty());
   scene.run(16min);
   EXPECT_THAT(known("email"), ElementsAre("QuorumLost")) << "escalated";
@@ -495,37 +495,38 @@ TEST(NotificationRouter, SendsMutedAlertsWhenTheMuteTimeEnds) {
   EXPECT_THAT(scene.run(1min), ElementsAre("slack firing new: SlowReads/infra1"));
 }
 
-// What a new process reads.
-std::vector<NotificationGroup> saved(const std::map<std::string, NotificationGroup>& store) {
-  std::vector<NotificationGroup> groups;
-  for (const auto& [key, group] : store) groups.push_back(group);
-  return groups;
-}
-
 TEST(NotificationRouter, ARestartNeitherRepeatsNorLosesMessages) {
   RouterScene before;
-  std::map<std::string, NotificationGroup> store;
-  const auto save = [&] {
-    for (auto& [key, group] : before.last.changed) {
-      if (group) store.insert_or_assign(key, *group);
-      if (!group) store.erase(key);
-    }
-  };
-  const auto kept = before.fire("SlowReads", "infra1");
+  before.fire("SlowReads", "infra1");
   before.fire("DiskFull", "infra1");
   before.step();
-  save();
   before.advance(1min);
 
   RouterScene after;
   after.now = before.now;
-  after.router.restore({.groups = saved(store)}, after.now);
+  NotifiedProblems saved;
+  for (const auto& [id, problem] : before.last.problems) {
+    saved.emplace(id, problem.value());
+    after.books.problems.restore(*problem->record);
+  }
+  after.router.restore({.problems = std::move(saved)}, after.now);
   after.fire("SlowReads", "infra1");
-  after.router.resolve_missing({kept}, after.now);
   EXPECT_THAT(after.step(), ElementsAre("slack resolved resolved: DiskFull/infra1-"));
   EXPECT_EQ(after.last.notifications.at(0).alerts.at(0).summary,
             "The alert DiskFull of prod has not been evaluated since the monitor restarted.");
   EXPECT_THAT(after.run(5h), ElementsAre("slack firing repeat: SlowReads/infra1"));
+}
+
+TEST(NotificationRouter, ARenamedRouteRepeatsNoMessages) {
+  RouterScene scene(pages_and_chat());
+  scene.fire("SlowReads", "infra1", Severity::kCritical);
+  scene.step();
+  auto options = pages_and_chat();
+  options.root.routes[0].name = "root/renamed";
+  scene.router.reload(std::move(options), scene.now);
+  EXPECT_THAT(scene.run(1h), IsEmpty());
+  scene.resolve("SlowReads");
+  EXPECT_THAT(scene.run(1h), ElementsAre("pagerduty resolved resolved: SlowReads/infra1-"));
 }
 
 TEST(NotificationRouter, AReloadRepeatsNoMessages) {

@@ -28,7 +28,7 @@ struct InhibitRule {
 
 /// A lost quorum mutes its consequences. A backend that is busy or defragments mutes the slow reads
 /// of its member. A monitor with problems of its own mutes its alerts about members. These
-/// rules apply only where each alert is sent by itself: see ChannelNews.
+/// rules apply only where each alert is sent by itself.
 std::vector<InhibitRule> default_inhibit_rules();
 
 /// Keeps the sources that fire by their labels: a lookup does not go through all alerts.
@@ -87,6 +87,8 @@ struct ChannelFilter {
   std::string destination{};     ///< of a pager: as Notification::destination
   bool shares_keys = false;      ///< other destinations deduplicate against its pages
 
+  /// As Alertmanager does, which compares plain sets of alerts.
+  bool takes_each_alert() const { return keeps_groups && takes_updates; }
   bool accepts_firing(model::Severity severity) const {
     return enabled && severity >= min_severity;
   }

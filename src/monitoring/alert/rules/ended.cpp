@@ -188,6 +188,11 @@ std::string describe_size(const RuleInput& input, std::optional<std::size_t> mem
 
 }  // namespace
 
+Ending ending_of(const model::Alert& alert) {
+  return {.lasted = std::max<Duration>(1s, *alert.cleared_at - alert.pending_since - alert.paused),
+          .is_unobserved = alert.is_end_unobserved};
+}
+
 std::optional<Doubt> doubt_about_end(const RuleInput& input, const model::Alert& alert) {
   const auto* const rule = find_rule(alert.rule);
   const auto needs = rule == nullptr ? kNone : rule->ended.needs;
@@ -232,15 +237,15 @@ std::optional<Doubt> doubt_about_end(const RuleInput& input, const model::Alert&
   return doubt("The cluster " + alert.cluster, trouble);
 }
 
-bool refutes_end(const model::Assessment& assessment, const model::NotifiedAlert& resolved) {
+bool refutes_end(const model::Assessment& assessment, const model::Alert& resolved) {
   const auto* const rule = find_rule(resolved.rule);
   const auto needs = rule == nullptr ? kNone : rule->ended.needs;
   if (needs == kNone || needs == kAnyMemberAnswers || needs == kMemberConnects) return false;
   if (needs == kMemberWorks || needs == kMemberHasLoad) {
-    const auto id = resolved.labels.find("member_id");
+    const auto id = resolved.labels->find("member_id");
     const auto& members = assessment.members;
     const auto member = std::ranges::find_if(members, [&](const model::MemberAssessment& each) {
-      return id != resolved.labels.end() && id->second == to_hex(each.id);
+      return id != resolved.labels->end() && id->second == to_hex(each.id);
     });
     if (member == members.end()) return false;
     const auto index = static_cast<std::size_t>(member - members.begin());
@@ -291,18 +296,6 @@ std::string ended_text(const RuleInput& input, const model::Alert& alert, const 
                      fmt::arg("cluster", alert.cluster), fmt::arg("duration", duration),
                      fmt::arg("changes", describe_changes_of(input, alert, duration)),
                      fmt::arg("size", describe_size(input, member)));
-}
-
-std::string with_duration(std::string ended, std::string_view rule, Duration lasted) {
-  constexpr std::string_view kEnd = "{duration}.";
-  const auto* const known = find_rule(rule);
-  auto words = known == nullptr ? std::string_view() : std::string_view(known->ended.text);
-  const auto sentence = words.rfind(". ");
-  if (!words.ends_with(kEnd) || sentence == std::string_view::npos) return ended;
-  words = words.substr(sentence, words.size() - kEnd.size() - sentence);
-  if (const auto at = ended.rfind(words); at != std::string::npos)
-    ended.replace(at + words.size(), std::string::npos, duration_text(lasted) + ".");
-  return ended;
 }
 
 std::string ending_text(std::string_view rule, std::string_view subject) {

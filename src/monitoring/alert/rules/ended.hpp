@@ -7,7 +7,6 @@
 
 #include "alert/rule_input.hpp"
 #include "model/alert.hpp"
-#include "model/notification.hpp"
 
 namespace etcdmon::alert {
 
@@ -17,6 +16,8 @@ struct Ending {
   bool has_values = true;
   bool is_unobserved = false;  ///< as Alert::is_end_unobserved
 };
+/// From the beginning of the alert's problem until its end. Precondition: it has `cleared_at`.
+Ending ending_of(const model::Alert& alert);
 
 /// A rule also stops finding a problem because something worse hides it, or because no member
 /// answers: there are no slow requests without a quorum. The alert continues until that is over.
@@ -29,12 +30,10 @@ struct Doubt {
 std::optional<Doubt> doubt_about_end(const RuleInput& input, const model::Alert& alert);
 /// Whether the text of a resolved alert is known to be untrue now, by the same conditions. Its
 /// notification may be sent minutes after the alert has resolved.
-bool refutes_end(const model::Assessment& assessment, const model::NotifiedAlert& resolved);
+bool refutes_end(const model::Assessment& assessment, const model::Alert& resolved);
 
 /// Of a built-in rule: "infra3 of prod is responding again. It was down for 3 min 40 s."
 std::string ended_text(const RuleInput& input, const model::Alert& alert, const Ending& ending);
-/// A result of ended_text() with another duration. Unchanged if it does not end with one.
-std::string with_duration(std::string ended, std::string_view rule, Duration lasted);
 /// "infra3 is no longer a member of prod. This problem lasted 3 min 40 s." It has a duration only
 /// if the member was lost: nobody can tell when its other problems ended once it has stopped.
 std::string left_text(std::string_view rule, std::string_view subject, std::string_view cluster,

@@ -2,6 +2,8 @@
 #pragma once
 
 #include <algorithm>
+#include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -9,7 +11,7 @@
 #include <fmt/format.h>
 
 #include "alert/engine.hpp"
-#include "alert/incident/incident_book.hpp"
+#include "alert/restored_alerts.hpp"
 #include "alert/routing/notification_router.hpp"
 
 namespace etcdmon::alert {
@@ -26,18 +28,27 @@ inline RoutingOptions to_slack() {
   return options;
 }
 
-/// Passes an event to the router, once `book` has chosen its incident.
-inline void assign_and_route(model::AlertEvent event, IncidentBook& book,
-                             NotificationRouter& router, Now now) {
-  const auto joined = book.step({&event, 1}, {}, now);
-  router.note_incidents(book.take_changes(), now);
-  router.handle(event, now);
-  for (const auto& [id, incident] : joined) {
-    auto alert = *router.find_firing(id);
-    alert.incident = incident;
-    router.update(alert, now);
+/// What the evaluation does after a step of the engine, for tests that make the alerts themselves.
+struct Books : RestoredAlerts {
+  /// The alert of the event also becomes its state.
+  void handle(model::AlertEvent event, NotificationRouter& router, Now now) {
+    alerts[event.alert.id].alert = event.alert;
+    if (event.alert.state == model::AlertState::kResolved) alerts.erase(event.alert.id);
+    step({&event, 1}, router, now);
   }
-}
+  void step(std::span<model::AlertEvent> events, NotificationRouter& router, Now now,
+            std::span<const model::Event> changes = {}) {
+    for (const auto& [id, incident] : incidents.step(events, alerts, now))
+      alerts.at(id).alert.incident = incident;
+    router.note_incidents(incidents.take_changes(), now);
+    if (view) view->alerts = std::vector<model::AlertPtr>();
+    const auto* const judged = view ? &*view : nullptr;
+    router.note_problems(problems.step({events, alerts, incidents, judged, nullptr, changes}, now),
+                         now);
+  }
+
+  std::optional<model::ClusterView> view{};  ///< only its assessment counts
+};
 
 struct RouterScene {
   explicit RouterScene(RoutingOptions options = to_slack()) : router(std::move(options)) {}
@@ -59,13 +70,13 @@ struct RouterScene {
     return alert;
   }
   void handle(model::AlertEvent::What what, const model::Alert& alert) {
-    assign_and_route({what, alert, now.wall}, book, router, now);
+    books.handle({what, alert, now.wall}, router, now);
   }
   void update(const model::Alert& alert) {
-    book.update(alert, now);
-    router.note_incidents(book.take_changes(), now);
-    router.update(alert, now);
+    books.alerts.at(alert.id).alert = alert;
+    evaluate();
   }
+  void evaluate() { books.step({}, router, now); }
   std::string fire(const std::string& rule, const std::string& subject = "infra1",
                    model::Severity severity = model::Severity::kWarning) {
     auto found = alert(rule, subject, severity);
@@ -76,8 +87,10 @@ struct RouterScene {
   }
   void resolve(const std::string& rule, const std::string& subject = "infra1") {
     auto found = alert(rule, subject);
-    if (const auto* const known = router.find_firing(found.id))
+    if (const auto* const known = router.find_firing(found.id)) {
       found.pending_since = known->pending_since;
+      found.labels = known->labels;
+    }
     found.state = model::AlertState::kResolved;
     found.resolved_at = now.wall;
     handle(model::AlertEvent::What::kResolved, found);
@@ -111,7 +124,8 @@ struct RouterScene {
     for (const auto& message : last.notifications) lines.push_back(text(message));
     return lines;
   }
-  // Steps whenever the router is due, until `by` has passed.
+  // Steps whenever the router is due, until `by` has passed. `last` is the last step with a
+  // message.
   std::vector<std::string> run(Duration by) {
     std::vector<std::string> lines;
     const auto end = now.steady + by;
@@ -119,13 +133,15 @@ struct RouterScene {
       const auto due = router.next_due();
       if (!due || *due > end) break;
       advance(std::max(Duration(0), *due - now.steady));
+      auto before = std::move(last);
       for (auto& line : step()) lines.push_back(std::move(line));
+      if (last.notifications.empty()) last = std::move(before);
     }
     advance(end - now.steady);
     return lines;
   }
 
-  IncidentBook book;
+  Books books;
   NotificationRouter router;
   NotificationRouter::Step last;
   Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};

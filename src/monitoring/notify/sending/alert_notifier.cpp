@@ -11,6 +11,7 @@
 #include "alert/rules/about_monitor.hpp"
 #include "base/rfc3339.hpp"
 #include "notify/sending/alert_records.hpp"
+#include "notify/sending/released_groups.hpp"
 #include "store/alert_json.hpp"
 #include "store/run_marks.hpp"
 
@@ -18,19 +19,10 @@ namespace etcdmon::notify {
 
 namespace {
 
-// The router needs events at once, and new values this often.
-constexpr std::chrono::seconds kUpdateValuesEvery{10};
 // The key of a record of the kind kMonitor.
 constexpr std::string_view kStateLostAt = "pages_forgotten_at";
 // A faster restart of the monitor does not change the length of a problem noticeably.
 constexpr std::chrono::seconds kShortestGap{5};
-// In one step; about two milliseconds.
-constexpr std::size_t kMostValuesAtOnce = 250;
-
-// Thousands of alerts of user rules are updated in turns instead.
-bool is_kept_current(const model::Alert& alert, const alert::EngineState& state) {
-  return state.size() <= kMostValuesAtOnce || alert::find_rule(alert.rule) != nullptr;
-}
 
 template <class T>
 void add_record(T value, store::Change& change) {
@@ -48,15 +40,9 @@ std::string owner_of(const model::Alert& alert) {
   return owner_of(alert.cluster, alert.rule);
 }
 
-std::vector<alert::IncidentRecord> open_incidents_of(const AlertNotifier::Saved& saved,
-                                                     const auto& is_owner) {
-  std::vector<alert::IncidentRecord> open;
-  for (const auto& record : saved.incidents) {
-    const auto& incident = record.incident;
-    if (!incident.ended_at && is_owner(owner_of(incident.cluster, incident.effect.rule)))
-      open.push_back(record);
-  }
-  return open;
+// These change without an event, but the text of the end needs them after a restart too.
+auto course_of(const model::Alert& alert) {
+  return std::tie(alert.paused, alert.cleared_at, alert.member_state);
 }
 
 }  // namespace
@@ -73,7 +59,9 @@ Result<AlertNotifier::Saved> AlertNotifier::Saved::read(store::StateStore& store
   Saved saved;
   ETCDMON_TRY(const auto alerts, store.load(store::Kind::kAlert));
   ETCDMON_TRY(saved.alerts, parse_alerts(alerts));
-  ETCDMON_TRY(saved.groups, store.load(store::Kind::kGroup));
+  ETCDMON_TRY(saved.notified, store.load(store::Kind::kNotified));
+  ETCDMON_TRY(const auto groups, store.load(store::Kind::kGroup));
+  saved.notified.insert(saved.notified.end(), groups.begin(), groups.end());
   ETCDMON_TRY(saved.silences, store.load(store::Kind::kSilence));
   ETCDMON_TRY(saved.acknowledgements, store.load(store::Kind::kAcknowledgement));
   ETCDMON_TRY(const auto incidents, store.load(store::Kind::kIncident));
@@ -124,9 +112,9 @@ Result<std::vector<alert::IncidentRecord>> AlertNotifier::Saved::parse_incidents
 alert::RestoredAlerts AlertNotifier::load_alerts(const Saved& saved, const std::string& cluster) {
   const auto now = clock_.now();
   const auto found = saved.alerts.find(cluster);
-  if (found == saved.alerts.end()) return {};
-  alert::EngineState state;
-  for (const auto& alert : found->second) {
+  alert::RestoredAlerts loaded;
+  using Alerts = std::span<const model::Alert>;
+  for (const auto& alert : found == saved.alerts.end() ? Alerts() : found->second) {
     // The wall clock may have been set back since.
     const auto waited = std::max(now.wall - alert.pending_since, Duration::zero());
     // The time in which the monitor did not run is no evidence for a pending alert.
@@ -143,77 +131,85 @@ alert::RestoredAlerts AlertNotifier::load_alerts(const Saved& saved, const std::
     for (std::size_t s = 0; s <= static_cast<std::size_t>(restored.alert.severity); ++s)
       restored.held_since[s] = restored.pending_since;
     alert::add_cluster_labels(restored.alert, router_.options().labels_of(alert.cluster));
-    state.emplace(alert.id, std::move(restored));
-    saved_[cluster].ids.insert(alert.id);
+    loaded.alerts.emplace(alert.id, std::move(restored));
+    saved_[cluster].insert(alert.id);
   }
-  alert::IncidentBook incidents;
+  loaded_.clusters.insert(cluster);
   const auto is_its_own = [&cluster](const std::string& owner) { return owner == cluster; };
-  incidents.restore(open_incidents_of(saved, is_its_own), state, now);
-  for (const auto& [id, record] : state) loaded_.joined.emplace(id, record.alert.incident);
-  std::ranges::move(incidents.take_changes(), std::back_inserter(loaded_.changed));
-  return {std::move(state), std::move(incidents)};
+  continue_books(saved, is_its_own, loaded);
+  return loaded;
 }
 
-void AlertNotifier::end_orphaned_incidents(const Saved& saved, Now now) {
-  const auto has_no_alerts = [this](const std::string& owner) { return !saved_.contains(owner); };
-  alert::IncidentBook orphaned;
-  alert::EngineState none;
-  orphaned.restore(open_incidents_of(saved, has_no_alerts), none, now);
-  router_.note_incidents(orphaned.take_changes(), now);
+Result<NotifiedRecords>& AlertNotifier::notified_in(const Saved& saved) {
+  if (loaded_.notified) return *loaded_.notified;
+  const auto now = clock_.now();
+  auto& read = loaded_.notified.emplace(parse_notified(saved.notified, now, router_.options()));
+  if (!read) return read;
+  ReleasedGroups released(router_.options(), now);
+  for (const auto& each : saved.released) released.add_alert(each);
+  released.move_to(*read);
+  return read;
 }
 
-std::vector<model::Alert> AlertNotifier::find_active(const Saved::Alerts& saved,
-                                                     store::Change& outdated) const {
-  std::vector<model::Alert> active;
+void AlertNotifier::continue_books(const Saved& saved,
+                                   const std::function<bool(const std::string&)>& is_owner,
+                                   alert::RestoredAlerts& restored) {
+  const auto now = clock_.now();
+  std::vector<alert::IncidentRecord> open;
+  for (const auto& record : saved.incidents) {
+    const auto& incident = record.incident;
+    if (!incident.ended_at && is_owner(owner_of(incident.cluster, incident.effect.rule)))
+      open.push_back(record);
+  }
+  restored.incidents.restore(std::move(open), restored.alerts, now);
+  std::ranges::move(restored.incidents.take_changes(), std::back_inserter(loaded_.incidents));
+  if (const auto& notified = notified_in(saved)) {
+    for (const auto& [id, problem] : notified->problems) {
+      if (is_owner(owner_of(*problem.record->reports.front().alert)))
+        restored.problems.restore(*problem.record);
+    }
+  }
+  std::ranges::move(restored.problems.step({{}, restored.alerts, restored.incidents}, now),
+                    std::back_inserter(loaded_.problems));
+}
+
+std::set<std::string> AlertNotifier::find_firing(const Saved::Alerts& saved,
+                                                 store::Change& outdated) const {
+  std::set<std::string> firing;
   for (const auto& [cluster, alerts] : saved) {
     for (const auto& alert : alerts) {
       if (!saved_.contains(cluster))
         outdated.remove.push_back({store::Kind::kAlert, alert.id});
-      else if (alert.state != model::AlertState::kResolved)
-        active.push_back(alert);
+      else if (alert.state == model::AlertState::kFiring)
+        firing.insert(alert.id);
     }
   }
-  std::ranges::sort(active, {}, [](const model::Alert& alert) {
-    return std::tuple(alert.firing_since.value_or(alert.pending_since), std::string_view(alert.id));
-  });
-  return active;
-}
-
-void AlertNotifier::adopt(const std::vector<ReleasedAlert>& released,
-                          std::vector<alert::NotificationGroup>& groups,
-                          store::Change& change) const {
-  const auto now = clock_.now();
-  std::set<std::string> changed;
-  for (const auto& each : released) {
-    changed.merge(add_to_groups(each, router_.options(), now, groups));
-    change.remove.push_back({store::Kind::kMonitor, each.key});
-    if (!saved_.contains(owner_of(each.alert))) continue;
-    add_record(each.alert, change);
-    history_.record({{model::AlertEvent::What::kFiring, each.alert, now.wall}}, change);
-  }
-  for (const auto& group : groups) {
-    if (changed.contains(group.key)) add_record(group, change);
-  }
+  return firing;
 }
 
 Result<void> AlertNotifier::restore(const Saved& saved, WallTime retention_time) {
   const auto now = clock_.now();
-  store::Change outdated;
-  auto alerts = find_active(saved.alerts, outdated);
-  std::set<std::string> active;
-  for (const auto& alert : alerts) {
-    if (alert.state == model::AlertState::kFiring) active.insert(alert.id);
-  }
-  alert::NotificationRouter::Saved restored;
+  // The incidents and problems of clusters that are no longer configured end.
+  const auto is_gone = [this](const std::string& owner) {
+    return !loaded_.clusters.contains(owner);
+  };
+  alert::RestoredAlerts without_alerts;
+  continue_books(saved, is_gone, without_alerts);
+  auto loaded = std::exchange(loaded_, {});
+  ETCDMON_TRY(auto notified, *std::move(loaded.notified));
+  auto outdated = std::move(notified.migration);
+  const auto active = find_firing(saved.alerts, outdated);
+  alert::NotificationRouter::Saved restored{.problems = std::move(notified.problems)};
   restored.state_lost_at = saved.is_state_lost ? now.wall : saved.state_lost_at;
   if (saved.is_state_lost)
     outdated.put.push_back(
         {store::Kind::kMonitor, std::string(kStateLostAt), to_rfc3339(now.wall)});
-  for (const auto& record : saved.groups) {
-    ETCDMON_TRY(auto group, parse_group(record, now, router_.options()));
-    restored.groups.push_back(std::move(group));
+  for (const auto& each : saved.released) {
+    outdated.remove.push_back({store::Kind::kMonitor, each.key});
+    if (!saved_.contains(owner_of(each.alert))) continue;
+    add_record(each.alert, outdated);
+    history_.record({{model::AlertEvent::What::kFiring, each.alert, now.wall}}, outdated);
   }
-  adopt(saved.released, restored.groups, outdated);
   for (const auto& record : saved.silences) {
     ETCDMON_TRY(auto silence, parse_silence(record));
     if (silence.ends_at + alert::SilenceSet::kKept < retention_time)
@@ -231,14 +227,8 @@ Result<void> AlertNotifier::restore(const Saved& saved, WallTime retention_time)
   }
   restored.incidents = saved.incidents;
   router_.restore(std::move(restored), now);
-  const auto loaded = std::exchange(loaded_, {});
-  router_.note_incidents(loaded.changed, now);
-  end_orphaned_incidents(saved, now);
-  for (auto& alert : alerts) {
-    alert.incident = loaded.joined.at(alert.id);
-    router_.handle({model::AlertEvent::What::kFiring, std::move(alert), now.wall}, now);
-  }
-  router_.resolve_missing(active, now);
+  router_.note_incidents(loaded.incidents, now);
+  router_.note_problems(loaded.problems, now);
   save_(std::move(outdated));
   return {};
 }
@@ -254,81 +244,61 @@ Task<> AlertNotifier::run() {
   }
 }
 
-void AlertNotifier::handle_judgement(const std::string& cluster,
-                                     const model::Assessment& assessment,
-                                     const std::vector<model::Event>& changes) {
-  router_.note_judgement(cluster, assessment);
-  for (const auto& change : changes) {
-    if (change.kind == model::EventKind::kMemberRemoved)
-      router_.note_removed_member(cluster, change.member);
-  }
-}
-
 void AlertNotifier::handle_step(const std::string& cluster,
                                 const std::vector<model::AlertEvent>& events,
                                 std::span<const alert::IncidentRecord> incidents,
+                                std::span<const alert::ProblemPtr> problems,
                                 const alert::EngineState& state) {
   const auto now = clock_.now();
   auto& saved = saved_[cluster];
-  router_.note_incidents(incidents, now);
+  store::Change change;
   // Pending alerts disappear without an event.
-  if (saved.evidence.has_changed(state) || !events.empty() || saved.ids.size() != state.size() ||
-      router_.incidents().has_changes()) {
-    store::Change change;
+  if (!events.empty() || saved.size() != state.size()) {
     // Both are sorted by id.
     auto present = state.begin();
-    std::erase_if(saved.ids, [&](const std::string& id) {
+    std::erase_if(saved, [&](const std::string& id) {
       while (present != state.end() && present->first < id) ++present;
       if (present != state.end() && present->first == id) return false;
       change.remove.push_back({store::Kind::kAlert, id});
-      router_.forget_pending(id);
       return true;
     });
-    for (const auto& event : events) {
-      if (const auto found = state.find(event.alert.id); found != state.end()) {
-        add_record(found->second.alert, change);
-        saved.ids.insert(found->first);
-      }
-      router_.handle(event, now);
-    }
-    // Messages show the present values, and what remains when a problem ends.
-    for (const auto& [id, record] : state) {
-      if (is_kept_current(record.alert, state)) update_values(record, now, change);
-    }
-    history_.record(events, change);
-    route(std::move(change), now);
-  } else if (now.steady - saved.values_updated_at >= kUpdateValuesEvery) {
-    store::Change change;
-    auto next = state.lower_bound(saved.next_value);
-    for (std::size_t i = 0; next != state.end() && i < kMostValuesAtOnce; ++i, ++next)
-      update_values(next->second, now, change);
-    if (!change.empty()) save_(std::move(change));
-    saved.next_value = next == state.end() ? std::string() : next->first;
-    if (next == state.end()) saved.values_updated_at = now.steady;
-    rescheduled_.set();
   }
+  for (const auto& event : events) {
+    if (const auto found = state.find(event.alert.id); found != state.end()) {
+      add_record(found->second.alert, change);
+      saved.insert(found->first);
+    }
+  }
+  for (const auto& problem : problems) {
+    for (const auto& report : problem->reports) {
+      const auto* const known = report.fires() ? router_.find_firing(report.alert->id) : nullptr;
+      if (known != nullptr && course_of(*known) != course_of(*report.alert))
+        add_record(*report.alert, change);
+    }
+  }
+  history_.record(events, change);
+  router_.note_incidents(incidents, now);
+  router_.note_problems(problems, now);
+  const auto due = router_.next_due();
+  if (!change.empty() || router_.has_changes() || (due && *due <= now.steady))
+    route(std::move(change), now);
 }
 
-void AlertNotifier::update_values(const alert::AlertRecord& record, Now now,
-                                  store::Change& change) {
-  const auto& alert = record.alert;
-  // These change without an event, but the text of the end needs them after a restart too.
-  const auto course_of = [](const model::Alert& one) {
-    return std::tie(one.paused, one.cleared_at, one.member_state);
-  };
-  const auto* const known = router_.find_firing(alert.id);
-  if (known != nullptr && course_of(*known) != course_of(alert)) add_record(alert, change);
-  router_.update(alert, now);
-  router_.set_basis(alert, record.basis, now);
+void AlertNotifier::note_delivery(const model::Notification& message, bool is_delivered) {
+  if (is_delivered)
+    router_.note_delivered(message, clock_.now());
+  else
+    router_.note_undelivered(message);
+  if (router_.has_changes()) route();
 }
 
 void AlertNotifier::route(store::Change change, Now now) {
   auto step = router_.step(now);
-  for (auto& [key, group] : step.changed) {
-    if (group)
-      add_record(*std::move(group), change);
+  for (auto& [id, problem] : step.problems) {
+    if (problem)
+      add_record(*std::move(problem), change);
     else
-      change.remove.push_back({store::Kind::kGroup, key});
+      change.remove.push_back(record_key_of(id));
   }
   for (auto& [id, incident] : step.incidents) {
     if (incident)

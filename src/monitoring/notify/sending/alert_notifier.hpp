@@ -11,22 +11,20 @@
 #include <string_view>
 #include <vector>
 
-#include "alert/engine_state.hpp"
-#include "alert/incident/incident_book.hpp"
+#include "alert/restored_alerts.hpp"
 #include "alert/routing/notification_router.hpp"
 #include "async/event.hpp"
 #include "base/clock.hpp"
 #include "base/result.hpp"
-#include "model/event.hpp"
-#include "notify/evidence_watch.hpp"
+#include "notify/sending/notified_records.hpp"
 #include "notify/sending/released_alerts.hpp"
 #include "store/alert_history.hpp"
 #include "store/state_store.hpp"
 
 namespace etcdmon::notify {
 
-/// Passes the alerts of all clusters to the router, and saves its notifications in the same change
-/// as the state that they follow from.
+/// Passes the problems of all clusters to the router, and saves its notifications in the same
+/// change as the state that they follow from.
 ///
 /// Threads:  the loop only.
 /// Lifetime: the clock outlives it.
@@ -57,7 +55,7 @@ class AlertNotifier {
     static std::optional<WallTime> find_state_loss(const std::vector<store::Record>& records);
 
     Alerts alerts;
-    std::vector<store::Record> groups;
+    std::vector<store::Record> notified;  ///< as for parse_notified()
     std::vector<store::Record> silences;
     std::vector<store::Record> acknowledgements;
     std::vector<alert::IncidentRecord> incidents;
@@ -66,7 +64,7 @@ class AlertNotifier {
     bool is_state_lost = false;  ///< this start could not read what the last run had saved
     std::optional<WallTime> state_lost_at{};  ///< of an earlier such start
   };
-  /// The saved alerts of a cluster, with their incidents, for its evaluation.
+  /// The saved alerts of a cluster, with their incidents and problems, for its evaluation.
   alert::RestoredAlerts load_alerts(const Saved& saved, const std::string& cluster);
   /// After load_alerts() of each cluster. `retention_time` decides which silences are old.
   /// Errors: kDataLoss.
@@ -75,14 +73,13 @@ class AlertNotifier {
   /// Calls route() when something is due. Ends when it is cancelled.
   Task<> run();
 
-  /// A judgement of the cluster and the changes that it found, before the step of the engine.
-  void handle_judgement(const std::string& cluster, const model::Assessment& assessment,
-                        const std::vector<model::Event>& changes);
-  /// One step of the engine of this cluster: its events, the changes of its alert::IncidentBook,
-  /// and its state after them.
+  /// One step of the engine of this cluster: its events, the changes of its alert::IncidentBook and
+  /// its alert::ProblemBook, and its state after them.
   void handle_step(const std::string& cluster, const std::vector<model::AlertEvent>& events,
                    std::span<const alert::IncidentRecord> incidents,
-                   const alert::EngineState& state);
+                   std::span<const alert::ProblemPtr> problems, const alert::EngineState& state);
+  /// As DeliveryWorker::OnSettled.
+  void note_delivery(const model::Notification& message, bool is_delivered);
   /// Saves the notifications that are due; call it at router().next_due().
   void route() { route({}, clock_.now()); }
   void reload(alert::RoutingOptions routing);
@@ -99,27 +96,22 @@ class AlertNotifier {
   const alert::NotificationRouter& router() const { return router_; }
 
  private:
-  /// What is in state.db for one cluster.
-  struct SavedAlerts {
-    std::set<std::string> ids;
-    SteadyTime values_updated_at{};  ///< in the router
-    std::string next_value{};        ///< the alert with which the update continues
-    EvidenceWatch evidence{};
-  };
   /// What load_alerts() has found, for restore().
   struct Loaded {
-    alert::IncidentIds joined;
-    std::vector<alert::IncidentRecord> changed;
+    std::optional<Result<NotifiedRecords>> notified;
+    std::set<std::string> clusters;
+    std::vector<alert::IncidentRecord> incidents;
+    std::vector<alert::ProblemPtr> problems;
   };
 
-  /// Those that were pending or fired, the oldest first. Records of clusters that are no longer
-  /// configured are added to `outdated`.
-  std::vector<model::Alert> find_active(const Saved::Alerts& saved, store::Change& outdated) const;
-  void adopt(const std::vector<ReleasedAlert>& released,
-             std::vector<alert::NotificationGroup>& groups, store::Change& change) const;
-  /// Those of clusters that are no longer configured.
-  void end_orphaned_incidents(const Saved& saved, Now now);
-  void update_values(const alert::AlertRecord& record, Now now, store::Change& change);
+  /// Parses them at the first call.
+  Result<NotifiedRecords>& notified_in(const Saved& saved);
+  /// Continues the incidents and problems of the clusters that `is_owner` selects.
+  void continue_books(const Saved& saved, const std::function<bool(const std::string&)>& is_owner,
+                      alert::RestoredAlerts& restored);
+  /// The ids of those that fire. Records of clusters that are no longer configured are added to
+  /// `outdated`.
+  std::set<std::string> find_firing(const Saved::Alerts& saved, store::Change& outdated) const;
   /// Adds the notifications that are due to `change`, and saves it.
   void route(store::Change change, Now now);
 
@@ -129,7 +121,7 @@ class AlertNotifier {
   std::set<std::string> failing_channels_;
   alert::NotificationRouter router_;
   store::AlertHistory history_;
-  std::map<std::string, SavedAlerts> saved_;  ///< by cluster
+  std::map<std::string, std::set<std::string>> saved_;  ///< ids of alerts, by cluster
   Loaded loaded_;
   async::Event rescheduled_;  ///< wakes run()
 };

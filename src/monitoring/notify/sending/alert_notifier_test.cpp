@@ -44,7 +44,8 @@ struct StoppedClock final : Clock {
 struct NotifiedCluster : alert::RestoredAlerts {
   void step(AlertNotifier& notifier, std::vector<model::AlertEvent> events, Now now) {
     const auto changed = assign_incidents(incidents, events, alerts, now);
-    notifier.handle_step("prod", events, changed, alerts);
+    notifier.handle_step("prod", events, changed, problems.step({events, alerts, incidents}, now),
+                         alerts);
   }
 };
 
@@ -200,12 +201,16 @@ TEST_F(AlertNotifierTest, NewValuesOfManyAlertsReachMessagesInSeveralSteps) {
   std::vector<model::AlertEvent> events;
   for (std::size_t i = 0; i < kAlerts; ++i) {
     auto event = no_leader();
-    event.alert.id = std::to_string(i);
+    event.alert.id = event.alert.subject = std::to_string(i);
+    event.alert.rule = "RuleOfUser";
     state[event.alert.id].alert = event.alert;
     events.push_back(std::move(event));
   }
   prod.step(notifier, events, stopped.now());
-  for (auto& [id, record] : state) record.alert.value = 7;
+  for (auto& [id, record] : state) {
+    record.alert.value = 7;
+    record.shown = std::make_shared<const model::Alert>(record.alert);
+  }
   const auto updated = [&] {
     return std::ranges::count_if(state, [&](const auto& item) {
       return notifier.router().find_firing(item.first)->value.has_value();
@@ -272,15 +277,18 @@ TEST(AlertNotifier, AnOutageThatEndsWhileTheMonitorIsStoppedHasOnlyAMinimumLengt
     auto scene = alert::Scene::of(3);
     StoppedClock clock;
     std::string last_summary;
-    const auto run = [&](AlertNotifier& notifier, alert::Engine& engine, alert::IncidentBook& book,
-                         std::chrono::seconds time) {
+    const auto run = [&](AlertNotifier& notifier, alert::Engine& engine,
+                         alert::RestoredAlerts& books, std::chrono::seconds time) {
+      auto& book = books.incidents;
       for (; time > 0s; --time) {
         scene.advance(1s);
         clock.time = scene.now;
         auto events = engine.step(scene.now, scene.input());
         for (const auto& event : events) last_summary = event.alert.summary;
         engine.set_incidents(book.step(events, engine.state(), scene.now));
-        notifier.handle_step("prod", events, book.take_changes(), engine.state());
+        notifier.handle_step("prod", events, book.take_changes(),
+                             books.problems.step({events, engine.state(), book}, scene.now),
+                             engine.state());
       }
     };
     const auto* const rule = alert::find_rule("AlarmNospace");
@@ -288,8 +296,8 @@ TEST(AlertNotifier, AnOutageThatEndsWhileTheMonitorIsStoppedHasOnlyAMinimumLengt
     scene.verdict(model::Check::kAlarmNospace, model::Severity::kCritical);
     AlertNotifier first(save, clock, {});
     alert::Engine before("prod", rules);
-    alert::IncidentBook incidents_before;
-    run(first, before, incidents_before, 90s);
+    alert::RestoredAlerts books_before;
+    run(first, before, books_before, 90s);
     save(store::to_change({.running_until = scene.now.wall}));
 
     scene.advance(row.stopped);
@@ -300,9 +308,9 @@ TEST(AlertNotifier, AnOutageThatEndsWhileTheMonitorIsStoppedHasOnlyAMinimumLengt
     auto restored = second.load_alerts(saved, "prod");
     after.restore(restored.alerts, scene.now.steady + 90s);
     ASSERT_TRUE(second.restore(saved, scene.now.wall));
-    run(second, after, restored.incidents, row.lasts_after_restart);
+    run(second, after, restored, row.lasts_after_restart);
     scene.assessment.verdicts.clear();
-    run(second, after, restored.incidents, 5min);
+    run(second, after, restored, 5min);
 
     EXPECT_THAT(last_summary, testing::EndsWith("It refused them " + row.length));
     const auto incidents = store->load(store::Kind::kIncident).value();

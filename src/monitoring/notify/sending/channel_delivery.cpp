@@ -41,6 +41,7 @@ std::unique_ptr<DeliveryWorker> ChannelDelivery::make_worker() {
                               .give_up_after = options_.give_up_after,
                               .firing = parts_.firing,
                               .present = parts_.present,
+                              .on_settled = parts_.on_settled,
                               .confirm = parts_.confirm,
                               .history = parts_.history,
                               .former_pagers = &former_pagers_},
@@ -170,10 +171,13 @@ Task<Result<TestMessageResult>> ChannelDelivery::send_test_message(std::string c
     ~Testing() { flag = false; }
   } testing{testing_};
   testing_ = true;
-  auto message = make_test_message(channel, cluster, clock_.now().wall);
+  const auto message = make_test_message(channel, cluster, clock_.now().wall);
   auto result = co_await notify::send_test_message(*tested, options.external_url, parts_.outbound,
-                                                   std::move(message), deadline);
-  if (result && result->outcome.delivered()) worker_->note_delivered(channel);
+                                                   message, deadline);
+  if (result && result->outcome.delivered()) {
+    worker_->note_delivered(channel);
+    if (parts_.on_settled) parts_.on_settled(message, true);
+  }
   if (result && !result->outcome.delivered()) worker_->note_failed(channel, result->outcome);
   co_return result;
 }

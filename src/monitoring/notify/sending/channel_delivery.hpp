@@ -39,8 +39,9 @@ class ChannelDelivery {
     store::AlertHistory history;
     DeliveryWorker::Firing firing;
     DeliveryWorker::Present present;
-    DeliveryWorker::Confirm confirm;       ///< null: no other monitor may send the same messages
-    const alert::RoutingOptions& routing;  ///< the current ones, also after a reload
+    DeliveryWorker::OnSettled on_settled{};  ///< also gets the test messages that arrive
+    DeliveryWorker::Confirm confirm;         ///< null: no other monitor may send the same messages
+    const alert::RoutingOptions& routing;    ///< the current ones, also after a reload
     bool is_outbox_shared = false;
     metrics::Registry& registry;
     Logger logger;

@@ -87,6 +87,7 @@ std::vector<ChannelHealth> MonitorAlerts::restore(const AlertNotifier::Saved& sa
   auto restored = notifier_.load_alerts(saved, AlertNotifier::kNoCluster);
   engine_.restore(std::move(restored.alerts), clock_.now().steady + kConfirmWithin);
   incidents_ = std::move(restored.incidents);
+  problems_ = std::move(restored.problems);
   std::vector<ChannelHealth> broken;
   for (const auto& [id, record] : engine_.state()) {
     const auto& alert = record.alert;
@@ -112,10 +113,11 @@ void MonitorAlerts::set_findings(std::string_view rule, std::vector<alert::Findi
       {.seen = nothing, .assessment = {}, .members = {}, .thresholds = {}, .reported = &findings_});
   engine_.set_incidents(incidents_.step(events, engine_.state(), now));
   incidents_.find_causes(engine_.state(), {});
-  const auto incidents = incidents_.take_changes();
-  notifier_.handle_step(AlertNotifier::kNoCluster, events, incidents, engine_.state());
   active_ = engine_.active();
-  if (on_step_) on_step_(events, incidents, engine_.state());
+  const auto problems = problems_.step({events, engine_.state(), incidents_}, now);
+  notifier_.handle_step(AlertNotifier::kNoCluster, events, incidents_.take_changes(), problems,
+                        engine_.state());
+  if (on_step_) on_step_(events, problems);
 }
 
 void MonitorAlerts::set_channels(const std::vector<ChannelHealth>& channels) {

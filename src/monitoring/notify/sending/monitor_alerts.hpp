@@ -22,10 +22,9 @@ namespace etcdmon::notify {
 /// Lifetime: the notifier and the clock outlive it.
 class MonitorAlerts {
  public:
-  /// Gets each step as AlertNotifier::handle_step() does.
-  using OnStep =
-      std::function<void(const std::vector<model::AlertEvent>&,
-                         std::span<const alert::IncidentRecord>, const alert::EngineState&)>;
+  /// Gets the events of each step, and the problems that it has changed.
+  using OnStep = std::function<void(const std::vector<model::AlertEvent>&,
+                                    std::span<const alert::ProblemPtr>)>;
 
   /// `invocations`: for the commands in next steps.
   MonitorAlerts(AlertNotifier& notifier, const Clock& clock, OnStep on_step = {},
@@ -50,6 +49,7 @@ class MonitorAlerts {
   OnStep on_step_;
   alert::Engine engine_;
   alert::IncidentBook incidents_;
+  alert::ProblemBook problems_;
   alert::FindingsByRule findings_;
   model::AlertList active_;
   std::set<std::string> broken_;

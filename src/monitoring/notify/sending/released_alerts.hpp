@@ -5,9 +5,8 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <vector>
 
-#include "alert/routing/group.hpp"
+#include "model/alert.hpp"
 #include "store/state_store.hpp"
 
 namespace etcdmon::notify {
@@ -21,11 +20,5 @@ struct ReleasedAlert {
 
 /// nullopt: the record contains something else.
 std::optional<ReleasedAlert> parse_released_alert(const store::Record& record);
-
-/// Adds the alert to the groups of its routes, as known to the channels that were notified. Returns
-/// the keys of the groups that have changed.
-std::set<std::string> add_to_groups(const ReleasedAlert& released,
-                                    const alert::RoutingOptions& options, Now now,
-                                    std::vector<alert::NotificationGroup>& groups);
 
 }  // namespace etcdmon::notify

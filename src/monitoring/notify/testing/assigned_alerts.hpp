@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "alert/incident/incident_book.hpp"
+#include "alert/restored_alerts.hpp"
 
 namespace etcdmon::notify {
 

@@ -75,6 +75,7 @@ inline model::Notification member_down() {
                 .command = "sudo systemctl start etcd",
                 .touches = "s3 only"};
   add("QuorumAtRisk", "", model::Severity::kCritical, "shop can lose no further member.");
+  notification.alerts.back().is_implied = true;
   add("HighLatency", "s1", model::Severity::kWarning, "The writes of shop take 0.4 s.");
   return notification;
 }

@@ -122,10 +122,9 @@ Result<void> Daemon::start_notifications() {
       history_->record(std::move(event));
   };
   auto on_alerts = [this](const std::vector<model::AlertEvent>& events,
-                          std::span<const alert::IncidentRecord> incidents,
-                          const alert::EngineState& state) {
+                          std::span<const alert::ProblemPtr> problems) {
     const auto now = SystemClock{}.now();
-    if (console_) console_->print(notify::AlertNotifier::kNoCluster, events, incidents, state, now);
+    if (console_) console_->print(events, problems, now);
     for (const auto& event : events) {
       if (api_) api_->publish(event);
     }
@@ -245,10 +244,8 @@ ClusterMonitor::Listener Daemon::make_listener(const std::string& cluster) {
     workers_.maintenances->add(event);
     if (api_) api_->publish(event);
   };
-  listener.on_step = [this, cluster](const evaluation::Events& events,
-                                     const alert::EngineState& state) {
-    if (console_)
-      console_->print(cluster, events.alerts, events.incidents, state, SystemClock{}.now());
+  listener.on_step = [this](const evaluation::Events& events) {
+    if (console_) console_->print(events.alerts, events.records, SystemClock{}.now());
   };
   listener.on_problem = [this, cluster](const alert::Problem& record) {
     history_->record(insight::to_log_entry(record, cluster));
@@ -263,7 +260,6 @@ ClusterMonitor::Listener Daemon::make_listener(const std::string& cluster) {
   listener.find_recovery = [this, cluster] { return workers_.backups->restore_step(cluster); };
   listener.on_view = [this](const model::ClusterViewPtr& view) {
     history_->record(*view);
-    if (console_) console_->note(*view);
     if (workers_.repairs) workers_.repairs->look_at_database(*view);
     if (workers_.deletions) workers_.deletions->tracker().add(*view);
     if (insight_) insight_->add(*view);

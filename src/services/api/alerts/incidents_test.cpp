@@ -275,8 +275,9 @@ TEST_F(IncidentsTest, AreNotAcknowledgedOnceAnotherOutageHasJoined) {
     service.handle({model::AlertEvent::What::kFiring, alert, since}, clock.now());
     return service.alerts.incident_of(alert.id);
   };
-  service.alerts.resolve_missing({}, clock.now());
-  service.book = {};
+  service.books.alerts.clear();
+  service.books.incidents = {};
+  service.books.step({}, service.alerts, clock.now());
   const auto id = fire("AlarmNospace", test::kNoon);
   const auto acknowledgement = [&] {
     return json::parse(ask("GET", "/api/v1/incidents/" + id).body)["acknowledgement"];

@@ -35,14 +35,12 @@ struct FakeAlertService final : AlertService {
     alert.summary = member_down.title;
     alert.pending_since = kNoon;
     alert::EngineState firing{{alert.id, {.alert = alert}}};
-    book.restore({open}, firing, now);
+    books.incidents.restore({open}, firing, now);
     handle({model::AlertEvent::What::kFiring, std::move(alert), kNoon}, now);
     alerts.step(now);
   }
 
-  void handle(model::AlertEvent event, Now now) {
-    alert::assign_and_route(std::move(event), book, alerts, now);
-  }
+  void handle(model::AlertEvent event, Now now) { books.handle(std::move(event), alerts, now); }
   void set_analysis(std::string_view id, model::IncidentAnalysis analysis) {
     auto record = *alerts.incidents().find_record(id);
     record.incident.analysis = std::move(analysis);
@@ -131,7 +129,7 @@ struct FakeAlertService final : AlertService {
                             .started_at = kNoon - 2h,
                             .ended_at = kNoon - 1h,
                             .alerts = {"0c"}};
-  alert::IncidentBook book;
+  alert::Books books;
   alert::NotificationRouter alerts;
   std::vector<model::AlertEvent> past;  ///< replaces the default history
   std::vector<store::Attempt> sent;     ///< replaces the default attempts

@@ -1,4 +1,4 @@
-#include "alert/routing/open_pages.hpp"
+#include "alert/routing/pages.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -76,6 +76,32 @@ TEST(OpenPages, AnAcknowledgementDoesNotCoverALaterOutage) {
   const auto lost = scene.fire("QuorumLost", "", Severity::kCritical);
   EXPECT_THAT(page_events(scene, full), testing::Contains("trigger KEY-3 at old"));
   EXPECT_TRUE(scene.router.next_messages(lost, scene.now).reminder);
+}
+
+TEST(OpenPages, AnUndeliveredProblemIsSentAgainWhenTheChannelWorks) {
+  const struct {
+    const char* name;
+    bool ends;
+    bool is_replayed;
+    std::size_t events;
+  } table[] = {{"it lasts", false, false, 1},
+               {"an operator has sent the same message again", false, true, 0},
+               {"it has ended", true, false, 0}};
+  for (const auto& row : table) {
+    RouterScene scene(to_one_pager());
+    const auto id = scene.fire("QuorumLost", "", Severity::kCritical);
+    scene.step();
+    const auto rejected = scene.last.notifications.at(0);
+    scene.router.note_undelivered(rejected);
+    if (row.ends) scene.resolve("QuorumLost", "");
+    EXPECT_THAT(scene.run(10min), SizeIs(row.ends ? 1 : 0)) << row.name;
+    scene.router.note_delivered(
+        row.is_replayed ? rejected : model::Notification{.channel = "pager"}, scene.now);
+    const auto events = page_events(scene, id);
+    EXPECT_EQ(events.size(), row.events) << row.name;
+    EXPECT_THAT(events, testing::Each("trigger KEY at old")) << row.name;
+    EXPECT_THAT(scene.run(1h), IsEmpty()) << row.name;
+  }
 }
 
 TEST(ClusterLabels, RouteAndSilenceAFiringAlertWithoutChangingItInAlertmanager) {

@@ -1,0 +1,109 @@
+#include "alert/problem/problem_record.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "alert/cause/explains.hpp"
+#include "alert/headline/headline.hpp"
+#include "alert/rule.hpp"
+#include "alert/rules/ended.hpp"
+#include "model/diagnosis.hpp"
+
+namespace etcdmon::alert {
+
+using model::Impact;
+using model::Severity;
+
+namespace {
+
+// The judge writes its texts for an observer who has not seen the outage.
+std::string after_outage(std::string summary) {
+  constexpr std::string_view kStill = "The cluster still works";
+  if (const auto at = summary.find(kStill); at != std::string::npos)
+    summary.replace(at, kStill.size(), "The cluster works again");
+  return summary;
+}
+
+}  // namespace
+
+Stage stage_of(const model::Alert& alert) {
+  Stage stage{.severity = alert.severity};
+  const auto* const rule = find_rule(alert.rule);
+  // Info alerts also fire on healthy clusters.
+  if (rule == nullptr || alert.severity == Severity::kInfo) return stage;
+  stage.impact = impact_of(alert.rule, alert.subject);
+  stage.is_absent = rule->absence && kinds::kLostMember.has(rule->problem);
+  constexpr auto kMeansSlowness = kinds::kSymptoms | kinds::kSlowDisk | kinds::kMonitorSlow;
+  if (!kMeansSlowness.has(rule->problem)) return stage;
+  stage.impact = std::max(stage.impact, Impact::kSlow);
+  if (rule->unit == Unit::kSeconds && alert.value && alert.threshold > 0.0)
+    stage.slowness = *alert.value / *alert.threshold;
+  return stage;
+}
+
+const Relation* Report::relation_to(const Report& other) const {
+  const auto found = std::ranges::find(relations, other.alert->id, &Relation::alert_id);
+  return found == relations.end() ? nullptr : &*found;
+}
+
+bool Report::is(bool Relation::* flag, const Report& other) const {
+  const auto* const relation = relation_to(other);
+  return relation != nullptr && relation->*flag;
+}
+
+const Report* ProblemRecord::find(std::string_view alert_id) const {
+  const auto found = std::ranges::find_if(
+      reports, [&alert_id](const Report& report) { return report.alert->id == alert_id; });
+  return found == reports.end() ? nullptr : &*found;
+}
+
+bool ProblemRecord::is_over() const {
+  return std::ranges::all_of(reports, [](const Report& one) { return one.phase == Phase::kOver; });
+}
+
+model::NotifiedAlert to_notified(const model::Alert& alert) {
+  model::NotifiedAlert out;
+  out.id = alert.id;
+  out.cluster = alert.cluster;
+  out.rule = alert.rule;
+  out.subject = alert.subject;
+  out.severity = alert.severity;
+  if (alert.severity > Severity::kInfo) out.impact = impact_of(alert.rule, alert.subject);
+  out.resolved = alert.state == model::AlertState::kResolved;
+  out.summary = alert.summary;
+  out.detail = alert.detail;
+  // The steps for other causes begin with them.
+  if (const auto& cause = alert.cause;
+      cause && cause->kind == CauseKind::kDatabase && !out.resolved)
+    out.detail += fmt::format(" {}: {}", label_of(cause->certainty), cause->text);
+  out.value = alert.value;
+  out.threshold = alert.threshold;
+  out.labels = *alert.labels;
+  out.annotations = *alert.annotations;
+  out.next = *alert.next;
+  out.runbook = alert.runbook;
+  out.starts_at = alert.pending_since;
+  out.ends_at = alert.resolved_at;
+  return out;
+}
+
+model::NotifiedAlert to_notified(const Report& report, bool follows_outage) {
+  auto out = to_notified(*report.alert);
+  out.incident = report.incident.key;
+  out.incident_id = report.incident.id;
+  out.page = report.incident.page;
+  const auto* const rule = find_rule(out.rule);
+  // A text that counts repeated failures holds between two of them.
+  const bool has_stopped = report.phase == Phase::kEnding && rule != nullptr && !rule->recurs();
+  if (!report.fires() || has_stopped) {
+    out.summary = has_stopped ? ending_text(out.rule, out.subject) : report.end;
+    out.detail.clear();
+    out.next = {};
+  } else if (follows_outage) {
+    out.summary = after_outage(std::move(out.summary));
+  }
+  return out;
+}
+
+}  // namespace etcdmon::alert
