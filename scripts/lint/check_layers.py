@@ -34,7 +34,12 @@ LIBRARY = re.compile(
 SYSTEM = re.compile(r"\.h$|^csignal$|^boost/(winapi|asio/(posix|windows))/")
 PLATFORM_CONDITION = re.compile(r"^\s*#\s*(el)?if.*\b(_*(WIN\d|MINGW|MSC_|APPLE|MACH_|linux|unix|GLIBC|LIBCPP)|BOOST_\w*(WINDOWS|OS_))")
 
-DECIDES = re.compile(r"^alert/(cause/(diagnosis|measurements)|headline/(ranking|ranked_view|present_problems)|conclusion/\w+|incident/incident_cause)\.hpp$")
+DECIDES = re.compile(r"^alert/(cause/(diagnosis|measurements)|headline/(ranking|ranked_view|present_problems)|conclusion/\w+|incident/incident_cause|problem/(course|relations))\.hpp$")
+JUDGES_PROBLEMS = re.compile(
+    r"alert/(cause/explains|headline/problem|incident/join_reason|rules/ended)\.hpp"
+    r"|\b(ref_of|can_produce|explains|sustains|is_same_problem|is_same_kind|problem_of|refutes_end|doubt_about_end)\("
+    r"|\bAssessment\b|\bevidence [=!]="
+)
 
 GTEST_REGEX = re.compile(r"\b(Contains|Matches)Regex\b")
 
@@ -81,12 +86,21 @@ def check_unused(root: Path, layers_file: Path, layers: Dict[str, LayerLine]) ->
     return findings
 
 
-def may_decide(module: Optional[str], path: Path, target: str) -> bool:
-    """A header that other modules may include would pass the functions on. Messages also have ended alerts and those of several clusters, so they share the order of rules."""
-    if module == "alert" and path.parts[3] == "routing" and not path.name.endswith("_test.cpp"):
-        return path.name == "notified_problem.cpp" and target == "alert/headline/ranking.hpp"
+def may_decide(module: Optional[str], path: Path) -> bool:
+    """A header that other modules may include would pass the functions on."""
     is_private = path.suffix == ".cpp" or "testing" in path.parts or DECIDES.match("/".join(path.parts[2:])) is not None
-    return module in ("alert", "evaluation") and is_private
+    return module in ("alert", "evaluation") and is_private and not reads_records(module, path)
+
+
+def reads_records(module: Optional[str], path: Path) -> bool:
+    """Notifications are made from the records of problems. Their code must not decide again whether one is over, or what explains it."""
+    is_test = path.name.endswith("_test.cpp") or "testing" in path.parts
+    return not is_test and (module == "notify" or (module == "alert" and path.parts[3] == "routing"))
+
+
+def check_records(path: Path, number: int, line: str) -> List[Finding]:
+    found = JUDGES_PROBLEMS.search(line.split("//")[0])
+    return [Finding(path, number, "records", f"{found.group(0)} is for the ProblemBook: read the ProblemRecord")] if found else []
 
 
 def check_file(root: Path, path: Path, layers: Dict[str, LayerLine]) -> List[Finding]:
@@ -98,6 +112,8 @@ def check_file(root: Path, path: Path, layers: Dict[str, LayerLine]) -> List[Fin
     # No other module includes the headers of the program.
     public_header = module is not None and module != "cli" and path.suffix == ".hpp" and "detail" not in parts
     for number, line in enumerate(path.read_text(encoding="utf-8").splitlines(), 1):
+        if reads_records(module, path.relative_to(root)):
+            findings += check_records(path, number, line)
         match = INCLUDE.match(line)
         if not match:
             continue
@@ -114,7 +130,7 @@ def check_file(root: Path, path: Path, layers: Dict[str, LayerLine]) -> List[Fin
             continue
         if module and to[0] != module and "*" not in allowed and to[0] not in allowed:
             findings.append(Finding(path, number, "layer", f"{module} must not include {to[0]} ({target})"))
-        if DECIDES.match(target) and not may_decide(module, path.relative_to(root), target):
+        if DECIDES.match(target) and not may_decide(module, path.relative_to(root)):
             findings.append(Finding(path, number, "evaluation", f"{target} is private to the evaluation: read ClusterView::conclusion"))
         if "detail" in to[1:-1] and to[0] != module:
             findings.append(Finding(path, number, "detail", f"{target} is private to {to[0]}"))

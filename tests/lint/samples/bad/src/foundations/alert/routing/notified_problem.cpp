@@ -1,2 +1,0 @@
-#include "alert/cause/diagnosis.hpp"  // expect: evaluation
-#include "alert/headline/ranking.hpp"
