@@ -55,6 +55,8 @@ struct Alert {
   Evidence evidence = Evidence::kFound;
   /// When its problem was last seen, if it is not seen now. The alert resolves later.
   std::optional<WallTime> cleared_at{};
+  /// Its problem was already there when monitoring began or resumed, so it may have begun earlier.
+  bool is_start_unobserved = false;
   /// Its problem ended while the monitor was not running, so its length is a lower bound.
   bool is_end_unobserved = false;
   /// Of an outage that returned before its alert resolved: how long writes worked in between.

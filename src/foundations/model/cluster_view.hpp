@@ -184,7 +184,7 @@ struct ClusterView {
   /// Those whose end is not in the event log yet; null: none. A change replaces the pointer.
   RecordedCausesPtr causes{};
   std::optional<ChangeLogFacts> changes{};  ///< nullopt: the change log is off
-  /// The records of problems that are not in the event log yet; null: none.
+  /// The records of problems that last or have just ended; null: none.
   std::shared_ptr<const std::vector<alert::Problem>> problems{};
   SharedValue<std::map<std::string, std::string>> labels{};  ///< from its configuration
   Conclusion conclusion{};

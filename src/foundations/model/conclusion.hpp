@@ -73,6 +73,7 @@ struct EndedProblem {
   std::string rule;
   std::string text;  ///< in the past tense
   WallTime at;
+  bool is_end_unobserved = false;  ///< the monitor was not running, so it ended at `at` or later
 
   bool operator==(const EndedProblem&) const = default;
 };
@@ -96,6 +97,7 @@ struct IncidentSummary {
   /// sign, and may have ended before its other problems.
   std::optional<WallTime> problem_began_at{};
   std::optional<WallTime> problem_ended_at{};
+  bool is_start_unobserved = false;
   bool is_end_unobserved = false;
   /// False: the incident has ended, or its alerts only wait to resolve.
   bool has_active_problem = false;
@@ -122,7 +124,7 @@ struct Conclusion {
   /// The worst first. The entry of the headline's problem only adds evidence. Notices are listed if
   /// there is no problem.
   std::vector<StatusEntry> entries{};
-  /// The worst problem that has just ended, unless another one needs attention now.
+  /// What has ended last, for ten minutes, unless another problem needs attention now.
   std::optional<EndedProblem> ended{};
   /// Of all verdicts and firing alerts, also informational ones.
   std::optional<Worst> worst{};

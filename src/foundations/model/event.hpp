@@ -71,6 +71,7 @@ struct Event {
   WallTime at;
   /// Of kCauseFound, kCauseEnded, and the rises and falls of writes, reads and values; else null.
   std::shared_ptr<const RecordedCause> cause{};
+  int count = 1;  ///< above 1: it stands for several leader changes that cannot be told apart
 };
 
 }  // namespace etcdmon::model

@@ -25,6 +25,7 @@ struct IncidentEffect {
   std::optional<WallTime> until;      ///< when it ended
   Duration paused{0};                 ///< how long it was over between `since` and `until`
   State member_state = State::kDown;  ///< as in Alert
+  bool is_start_unobserved = false;   ///< as in Alert
 
   bool operator==(const IncidentEffect&) const = default;
 };
@@ -84,6 +85,8 @@ struct Incident {
   /// As in Alert, for the problem of `effect` or for an outage.
   bool is_end_unobserved = false;
 
+  /// Its lengths are lower bounds.
+  bool has_blind_spot() const { return effect.is_start_unobserved || is_end_unobserved; }
   bool operator==(const Incident&) const = default;
 };
 

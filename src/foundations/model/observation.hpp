@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/clock.hpp"
+#include "model/alarm.hpp"
 #include "model/maintenance.hpp"
 #include "model/member.hpp"
 #include "model/probe_latencies.hpp"
@@ -23,13 +24,6 @@ struct EndpointFacts {
   std::optional<ClusterId> cluster_id;  ///< of the last answer
   std::optional<Error> last_error;      ///< of the last attempt, if it failed
   bool tried = false;                   ///< it has answered or failed
-};
-
-enum class AlarmType : std::uint8_t { kNospace, kCorrupt, kUnknown };
-struct AlarmEntry {
-  MemberId member;
-  AlarmType type = AlarmType::kUnknown;
-  bool operator==(const AlarmEntry&) const = default;
 };
 
 /// The member list of the quorum.

@@ -102,6 +102,10 @@ bool Assessment::has_verdict(Check check, MemberId member) const {
   });
 }
 
+bool Assessment::is_start_unobserved(SteadyTime since) const {
+  return first_look && since >= first_look->since && since <= first_look->until;
+}
+
 bool Assessment::is_data_at_risk() const {
   return std::ranges::any_of(verdicts, &Verdict::is_data_at_risk);
 }

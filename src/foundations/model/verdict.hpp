@@ -11,6 +11,7 @@
 #include "base/clock.hpp"
 #include "base/error.hpp"
 #include "base/ids.hpp"
+#include "model/alarm.hpp"
 #include "model/check.hpp"
 #include "model/state.hpp"
 
@@ -167,6 +168,12 @@ struct PartitionAssessment {
 /// True if links between members are cut, not only the monitor's path to one of them.
 bool is_cut(const PartitionAssessment& partition);
 
+/// The time in which the monitor finds out the state of a cluster that it has not been watching.
+struct FirstLook {
+  SteadyTime since;
+  SteadyTime until;
+};
+
 /// The result of judging one Observation.
 struct Assessment {
   Now at;
@@ -183,7 +190,12 @@ struct Assessment {
   /// `healthy` is unknown because a single check has not measured the read latency of these
   /// members.
   std::vector<std::string> without_latency{};
+  std::optional<std::vector<AlarmEntry>> alarms{};  ///< the active ones; nullopt: not known
+  std::optional<FirstLook> first_look{};            ///< nullopt: the monitor has missed nothing
 
+  /// Whether something that is dated `since` was already there at the first look, so that it may
+  /// have begun earlier.
+  bool is_start_unobserved(SteadyTime since) const;
   /// nullptr: no member has this name.
   const MemberAssessment* find_member(std::string_view name) const;
   /// `member`: none() for a verdict about any subject.

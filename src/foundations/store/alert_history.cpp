@@ -1,5 +1,9 @@
 #include "store/alert_history.hpp"
 
+#include <algorithm>
+#include <string_view>
+#include <tuple>
+
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
@@ -26,6 +30,7 @@ EventLogEntry to_log_entry(const model::AlertEvent& event) {
               {"threshold", number_or_null(alert.threshold)},
               {"since", to_rfc3339(alert.pending_since)}};
   if (alert.resolved_at && alert.cleared_at) detail["until"] = to_rfc3339(*alert.cleared_at);
+  if (alert.is_start_unobserved) detail["is_start_unobserved"] = true;
   if (alert.member_state != model::State::kDown)
     detail["member_state"] = name_of(alert.member_state);
   return {.at = event.at,
@@ -37,13 +42,29 @@ EventLogEntry to_log_entry(const model::AlertEvent& event) {
           .detail = detail_text(detail)};
 }
 
+// The alert that has just ended, or else the worst one that fires.
+const model::NotifiedAlert& main_alert_of(const model::Notification& notification) {
+  const auto& alerts = notification.alerts;
+  if (alerts.front().resolved) return alerts.front();
+  return *std::ranges::max_element(alerts, {}, [](const model::NotifiedAlert& alert) {
+    return std::tuple(!alert.resolved, alert.impact, alert.severity);
+  });
+}
+
+std::string_view news_of(const model::Notification& notification) {
+  if (notification.alerts.front().resolved) return "resolved";
+  if (notification.status == model::NotificationStatus::kAcknowledged) return "acknowledged";
+  if (notification.kind == model::NotificationKind::kRepeat) return "repeat";
+  return notification.kind == model::NotificationKind::kEscalated ? "escalated" : "firing";
+}
+
 // "notification_delivered", "notification_retry", "notification_rejected".
 EventLogEntry to_log_entry(const model::Notification& notification, const Attempt& attempt) {
-  const Json detail{{"alert_ids", attempt.alerts},
-                    {"message_id", attempt.message_id},
-                    {"attempt", attempt.number},
-                    {"took_ms", attempt.took.count()},
-                    {"status", attempt.status}};
+  const auto& named = main_alert_of(notification);
+  const Json detail{{"alert_ids", attempt.alerts},      {"rule", named.rule},
+                    {"subject", named.subject},         {"news", news_of(notification)},
+                    {"message_id", attempt.message_id}, {"attempt", attempt.number},
+                    {"took_ms", attempt.took.count()},  {"status", attempt.status}};
   const auto& first = notification.alerts.front();
   const auto more = notification.alerts.size() - 1;
   const bool delivered = attempt.outcome == "delivered";
@@ -70,6 +91,7 @@ void AlertHistory::record(const model::Notification& notification, Attempt attem
                           Settlement& settlement) const {
   for (const auto& alert : notification.alerts) attempt.alerts.push_back(alert.id);
   if (log_event_) log_event_(to_log_entry(notification, attempt), nullptr);
+  if (on_attempt_) on_attempt_(notification, attempt);
   settlement.attempt = std::move(attempt);
 }
 

@@ -20,8 +20,11 @@ class AlertHistory {
   /// `change`: what is saved together with the event; null: nothing.
   using LogEvent = std::function<void(EventLogEntry, Change* change)>;
 
-  /// Without `log_event`, only state.db is written.
-  explicit AlertHistory(LogEvent log_event = {}) : log_event_(std::move(log_event)) {}
+  using OnAttempt = std::function<void(const model::Notification&, const Attempt&)>;
+
+  /// Without `log_event`, only state.db is written. `on_attempt` gets each recorded attempt.
+  explicit AlertHistory(LogEvent log_event = {}, OnAttempt on_attempt = {})
+      : log_event_(std::move(log_event)), on_attempt_(std::move(on_attempt)) {}
 
   /// Adds the transitions to `change`.
   void record(const std::vector<model::AlertEvent>& transitions, Change& change) const;
@@ -31,6 +34,7 @@ class AlertHistory {
 
  private:
   LogEvent log_event_;
+  OnAttempt on_attempt_;
 };
 
 }  // namespace etcdmon::store

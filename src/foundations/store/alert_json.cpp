@@ -87,6 +87,7 @@ struct AlertFormat {
     field.sparse("firing_since", alert.firing_since, kUnixNanos);
     field.sparse("resolved_at", alert.resolved_at, kUnixNanos);
     field.sparse("cleared_at", alert.cleared_at, kUnixNanos);
+    field.sparse("is_start_unobserved", alert.is_start_unobserved);
     field.sparse("is_end_unobserved", alert.is_end_unobserved);
     field.sparse("returned_at", alert.returned_at, kUnixNanos);
     field.only_if(alert.paused > Duration(0), "paused", alert.paused, kNanos);

@@ -474,6 +474,11 @@ Result<std::vector<Record>> StateStore::load(Kind kind) {
   return state_->guard->run([kind](State::Tables& tables) { return tables.records(kind); });
 }
 
+Result<std::vector<Attempt>> StateStore::load_attempts(const AttemptQuery& query) {
+  return state_->guard->run(
+      [&query](State::Tables& tables) { return tables.outbox->attempts(query); });
+}
+
 Result<void> StateStore::save(const Change& change) {
   return state_->guard->run([&change](State::Tables& tables) { return tables.save(change); });
 }

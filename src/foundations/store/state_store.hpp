@@ -127,6 +127,8 @@ class StateStore {
   /// running call.
   Result<std::vector<Record>> load(Kind kind);
   Result<void> save(const Change& change);
+  /// attempts() as a blocking call.
+  Result<std::vector<Attempt>> load_attempts(const AttemptQuery& query);
   /// Time of the newest entry of alert history, deliveries and audit log. Blocks.
   Result<std::optional<WallTime>> newest_entry();
   /// True: another process has changed the file since the last call.

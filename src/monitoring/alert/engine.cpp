@@ -276,7 +276,7 @@ void Engine::evaluate(Slot& slot, Now now, const RuleInput& input, Events& event
     findings_.clear();
     add_findings(*slot.active.rule, input, findings_);
     if (findings_.size() > 1) std::ranges::stable_sort(findings_, {}, &Finding::subject);
-    for (auto& finding : findings_) found(slot, std::move(finding), now, events);
+    for (auto& finding : findings_) found(slot, std::move(finding), now, input, events);
   }
   if (!slot.records.empty()) resolve_missing(slot, now, input, events);
 }
@@ -328,7 +328,7 @@ void Engine::take_evaluation(Slot& slot, Now now, const RuleInput& input, Events
     else if (known == nullptr || first)
       introduce(finding, *slot.active.user, found[i], input);
     const bool corrected = known != nullptr && first && relabel(*known, finding, finding.severity);
-    auto& record = record_of(slot, finding, now, events);
+    auto& record = record_of(slot, finding, now, input, events);
     renew(record, std::move(finding));
     if (corrected && record.alert.state == AlertState::kFiring)
       events.push_back({AlertEvent::What::kChanged, record.alert, now.wall});
@@ -399,7 +399,7 @@ void Engine::measure(Slot& slot, Now now, const RuleInput& input, Events& events
                          known->alert.value == finding.value &&
                          known->alert.threshold == finding.threshold;
     if (!is_same) rule.say({input, reading.member, reading.value, limit}, finding);
-    auto& record = is_same ? *known : record_of(slot, finding, now, events);
+    auto& record = is_same ? *known : record_of(slot, finding, now, input, events);
     if (!is_same) renew(record, std::move(finding));
     // As for its start, an alert becomes more severe only if the newest sample shows that too.
     const auto newest = milder_short_value(rule, reading);
@@ -410,7 +410,8 @@ void Engine::measure(Slot& slot, Now now, const RuleInput& input, Events& events
   }
 }
 
-AlertRecord& Engine::record_of(Slot& slot, const Finding& finding, Now now, Events& events) {
+AlertRecord& Engine::record_of(Slot& slot, const Finding& finding, Now now, const RuleInput& input,
+                               Events& events) {
   if (auto* const known = record_about(slot.records, finding.subject)) return *known;
   const auto& rule = *slot.active.rule;
   const auto id = fingerprint(rule.from_monitor ? "" : cluster_, rule.name, finding.subject);
@@ -432,6 +433,8 @@ AlertRecord& Engine::record_of(Slot& slot, const Finding& finding, Now now, Even
   alert.labels = labels_of(alert, finding);
   const auto since = std::min(finding.since.value_or(now.steady), now.steady);
   alert.pending_since = now.wall - (now.steady - since);
+  // The duration of a user's alert is how long it fired.
+  alert.is_start_unobserved = !slot.active.user && input.assessment.is_start_unobserved(since);
   // Such a problem may be reported by two rules in turn, of which neither would ever fire.
   const bool waits_since_problem = rule.absence || rule.problem == ProblemKind::kCutOffMember;
   record.pending_since = waits_since_problem ? since : now.steady;
@@ -443,11 +446,11 @@ AlertRecord& Engine::record_of(Slot& slot, const Finding& finding, Now now, Even
   return record;
 }
 
-void Engine::found(Slot& slot, Finding finding, Now now, Events& events) {
+void Engine::found(Slot& slot, Finding finding, Now now, const RuleInput& input, Events& events) {
   const auto& fixed = slot.active.tuning.severity;
   if (fixed && !slot.active.rule->measures()) finding.severity = *fixed;
   const auto severity = finding.severity;
-  auto& record = record_of(slot, finding, now, events);
+  auto& record = record_of(slot, finding, now, input, events);
   const bool may_fire = !finding.stays_pending || record.alert.state == AlertState::kFiring;
   if (may_fire && finding.since)
     note_return(record.alert, now.wall - (now.steady - *finding.since));
@@ -484,10 +487,7 @@ void Engine::skip_unobserved_time(AlertRecord& record, Now now) {
   for (auto& since : record.held_since) {
     if (since != AlertRecord::kNotHeld) since += unobserved;
   }
-  if (record.alert.state != AlertState::kPending) return;
-  record.pending_since += unobserved;
-  record.alert.pending_since += unobserved;
-  touch(record);
+  if (record.alert.state == AlertState::kPending) record.pending_since += unobserved;
 }
 
 // It holds now, with at least this severity.
@@ -498,6 +498,7 @@ void Engine::hold(const Slot& slot, AlertRecord& record, Severity severity, Now 
   if (present) {
     if (begins_anew(*slot.active.rule, record, now)) {
       record.alert.pending_since = now.wall;
+      record.alert.is_start_unobserved = false;
       touch(record);
       events.push_back({AlertEvent::What::kPending, record.alert, now.wall});
     }

@@ -124,11 +124,12 @@ class Engine {
   void evaluate_user_rules(Now now, const RuleInput& input, Events& events);
   bool evaluate_user_rule(Slot& slot, Now now, const RuleInput& input, Events& events);
   void take_evaluation(Slot& slot, Now now, const RuleInput& input, Events& events);
-  void found(Slot& slot, Finding finding, Now now, Events& events);
+  void found(Slot& slot, Finding finding, Now now, const RuleInput& input, Events& events);
   void renew(AlertRecord& record, Finding finding);
   promql::Labels labels_of(const model::Alert& alert, const Finding& finding) const;
   bool relabel(AlertRecord& record, const Finding& finding, model::Severity severity);
-  AlertRecord& record_of(Slot& slot, const Finding& finding, Now now, Events& events);
+  AlertRecord& record_of(Slot& slot, const Finding& finding, Now now, const RuleInput& input,
+                         Events& events);
   void skip_unobserved_time(AlertRecord& record, Now now);
   /// `present`: the severity of the last minute; an alert neither starts nor becomes more severe
   /// beyond it. nullopt: the last minute was within all limits.

@@ -220,7 +220,8 @@ void Engine::resolve_missing(Slot& slot, Now now, const RuleInput& input, Events
     }
     if (firing && has_pending_cause(alert)) return false;
     if (firing) {
-      const Ending ending{lasted(alert), !unread, alert.is_end_unobserved};
+      const Ending ending{lasted(alert), !unread,
+                          alert.is_start_unobserved || alert.is_end_unobserved};
       resolve(*record,
               slot.active.user ? ended_user_text(alert, ending, slot.active.user->has_summary())
                                : ended_text(input, alert, ending),

@@ -59,6 +59,7 @@ bool identify_fault(AlertRecord& record, const model::Diagnosis& found, Now now)
   }
   first = is_root ? found.key() : model::CauseKey();
   alert.pending_since = returned->wall;
+  alert.is_start_unobserved = false;
   alert.cause.reset();
   alert.incident.clear();
   if (alert.firing_since) alert.firing_since = now.wall;

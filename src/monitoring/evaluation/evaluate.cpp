@@ -49,6 +49,7 @@ void judge_cluster(State& state, const Input& input, const Reports& reports, Clu
     judged.verdicts.insert(judged.verdicts.end(), given.begin(), given.end());
     judged.service = model::service_of(view.observation, judged, judged.service);
   }
+  output.events.blind_spot = state.problems.date(judged);
   model::copy_states(judged, view.members);
   view.metrics = collect::combine(view.observation, view.members);
   view.metrics.windows = collect::now_windows_of(input.monitoring, view.members);

@@ -20,7 +20,8 @@ struct Events {
   std::vector<model::AlertEvent> alerts{};
   /// See alert::IncidentBook::take_changes().
   std::vector<alert::IncidentRecord> incidents{};
-  std::vector<alert::Problem> problems{};  ///< the records of those that have ended
+  std::vector<alert::Problem> problems{};        ///< the records of those that have ended
+  std::optional<alert::BlindSpot> blind_spot{};  ///< once after a start of the monitor
   /// The causes that have not ended, whenever they should be saved for a restart.
   std::optional<std::vector<model::RecordedCause>> open_causes{};
 };

@@ -30,8 +30,19 @@ void State::restore_alerts(alert::RestoredAlerts restored, Now now) {
     if (record.alert.state == model::AlertState::kFiring) firing.push_back(record.alert);
   }
   judged = collect::make_judge_state(firing, now);
+  for (const auto& [id, record] : restored.alerts)
+    collect::restore_reported(*judged, record.alert, now);
   engine.restore(std::move(restored.alerts), now.steady + kRestorePatience);
   incidents = std::move(restored.incidents);
+}
+
+void State::restore_problems(alert::SavedProblems saved, std::optional<WallTime> watched_until,
+                             Now now) {
+  // Its alert was dropped, because the cluster was not configured for some time.
+  std::erase_if(saved.open, [this](const alert::Problem& record) {
+    return !record.until && !engine.state().contains(record.alert_id);
+  });
+  problems.restore(std::move(saved), watched_until, now);
 }
 
 void State::continue_from(State predecessor, bool is_same_cluster, Now now) {

@@ -33,6 +33,8 @@ struct State {
   /// After a restart of the monitor, which saved these alerts. For some time, those that are not
   /// found do not resolve.
   void restore_alerts(alert::RestoredAlerts restored, Now now);
+  /// After restore_alerts(), also if there are none. See alert::ProblemRecorder::restore().
+  void restore_problems(alert::SavedProblems saved, std::optional<WallTime> watched_until, Now now);
   /// After the connections were replaced, so that no notification is repeated and no `for` starts
   /// again. `is_same_cluster`: false if the members must be found anew.
   void continue_from(State predecessor, bool is_same_cluster, Now now);

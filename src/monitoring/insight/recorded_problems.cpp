@@ -44,7 +44,10 @@ Problem problem_in(const EventLogEntry& event) {
   problem.summary = text("summary", event.type == "alert_resolved" ? "" : event.text);
   problem.fires = field("fired") != false;
   problem.is_planned = field("planned") == true;
+  problem.is_start_unobserved = field("is_start_unobserved") == true;
   problem.is_end_unobserved = field("is_end_unobserved") == true;
+  if (const auto paused = field("paused_ms"); paused.is_number_integer())
+    problem.paused = std::chrono::milliseconds(paused.get<std::int64_t>());
   if (field("threshold").is_number()) problem.limit = field("threshold").get<double>();
   for (const auto state : {model::State::kUnknown, model::State::kOutOfReach}) {
     if (text("member_state") == name_of(state)) alert::add_past_state(state, problem);
@@ -177,6 +180,9 @@ EventLogEntry to_log_entry(const Problem& record, const std::string& cluster) {
                         {"fired", record.fires}};
   if (record.is_planned) detail["planned"] = true;
   if (record.limit) detail["threshold"] = *record.limit;
+  if (record.paused > Duration(0))
+    detail["paused_ms"] = record.paused / std::chrono::milliseconds(1);
+  if (record.is_start_unobserved) detail["is_start_unobserved"] = true;
   if (record.is_end_unobserved) detail["is_end_unobserved"] = true;
   if (record.is_unproven) detail["member_state"] = name_of(model::State::kUnknown);
   if (record.kind == alert::HeadlineKind::kMonitorCutOff)
@@ -188,9 +194,45 @@ EventLogEntry to_log_entry(const Problem& record, const std::string& cluster) {
           .subject = record.rule,
           .text = fmt::format("This {} ended after {}{}: {}",
                               record.is_planned ? "effect of a maintenance" : "problem",
-                              record.is_end_unobserved ? "at least " : "", human_duration(lasted),
+                              record.has_blind_spot() ? "at least " : "", human_duration(lasted),
                               record.summary),
           .detail = detail.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace)};
+}
+
+EventLogEntry to_log_entry(const alert::BlindSpot& blind_spot, const std::string& cluster) {
+  // The text of a time has whole seconds.
+  const auto first_look_until =
+      std::chrono::ceil<std::chrono::seconds>(blind_spot.first_look_until);
+  const nlohmann::json detail{{"since", to_rfc3339(blind_spot.since)},
+                              {"first_look_until", to_rfc3339(first_look_until)}};
+  return {.at = blind_spot.until,
+          .type = std::string(kMonitoringResumed),
+          .cluster = cluster,
+          .text = blind_spot.is_noticeable()
+                      ? fmt::format("Monitoring resumed after a gap of {}.",
+                                    exact_duration(blind_spot.until - blind_spot.since))
+                      : "The monitor was restarted.",
+          .detail = detail.dump()};
+}
+
+std::optional<alert::BlindSpot> blind_spot_in(const EventLogEntry& event) {
+  if (event.type != kMonitoringResumed) return std::nullopt;
+  const auto detail = nlohmann::json::parse(event.detail, nullptr, false);
+  const auto time = [&detail](const char* name) {
+    const bool has_text = detail.contains(name) && detail[name].is_string();
+    return parse_rfc3339(has_text ? detail[name].get<std::string>() : std::string());
+  };
+  const auto since = time("since");
+  const auto first_look_until = time("first_look_until");
+  if (!since || !first_look_until) return std::nullopt;
+  return alert::BlindSpot{*since, event.at, *first_look_until};
+}
+
+int count_in(const EventLogEntry& event) {
+  if (event.type != "leader_changed") return 1;
+  const auto detail = nlohmann::json::parse(event.detail, nullptr, false);
+  const bool has_count = detail.contains("count") && detail["count"].is_number_integer();
+  return has_count ? detail["count"].get<int>() : 1;
 }
 
 std::vector<std::string> problem_event_types() {

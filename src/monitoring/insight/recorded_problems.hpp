@@ -1,12 +1,13 @@
 // insight/recorded_problems.hpp: the problems of the past, in the event log. Pure.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "alert/headline/problem.hpp"
+#include "alert/headline/problem_recorder.hpp"
 #include "model/cluster_view.hpp"
 #include "store/history/events.hpp"
 
@@ -16,6 +17,15 @@ namespace etcdmon::insight {
 inline constexpr std::string_view kProblemEnded = "problem_ended";
 /// `record` is a result of alert::ProblemRecorder::note().
 store::EventLogEntry to_log_entry(const alert::Problem& record, const std::string& cluster);
+
+/// The type of the event that has a blind spot. It is dated when the blind spot ended.
+inline constexpr std::string_view kMonitoringResumed = "monitoring_resumed";
+store::EventLogEntry to_log_entry(const alert::BlindSpot& blind_spot, const std::string& cluster);
+/// nullopt: the event is of another type, or damaged.
+std::optional<alert::BlindSpot> blind_spot_in(const store::EventLogEntry& event);
+
+/// An event may stand for several leader changes. 1 for any other event.
+int count_in(const store::EventLogEntry& event);
 
 /// The types of events that recorded_problems() reads.
 std::vector<std::string> problem_event_types();

@@ -231,12 +231,18 @@ void ClusterMonitor::restore_causes(std::vector<model::RecordedCause> causes) {
   evaluator_.state.causes.restore(std::move(causes), SystemClock{}.now());
 }
 
+void ClusterMonitor::restore_problems(alert::SavedProblems saved,
+                                      std::optional<WallTime> watched_until) {
+  evaluator_.state.restore_problems(std::move(saved), watched_until, SystemClock{}.now());
+}
+
 void ClusterMonitor::end_alerts() {
   auto& state = evaluator_.state;
   const auto ends = evaluation::end_all(state, SystemClock{}.now());
   if (auto* const notifier = listener_.notifier)
     notifier->handle_step(name(), ends.alerts, ends.incidents, state.engine.state());
   dispatch(ends);
+  if (listener_.save_problems) listener_.save_problems({});
 }
 
 void ClusterMonitor::restore_leader_changes(std::vector<model::LeaderChange> changes) {
@@ -269,6 +275,10 @@ void ClusterMonitor::step() {
   collector_.set_skippable_rounds(output.is_published ? skippable_rounds(*output.view) : 0);
   if (listener_.on_progress) listener_.on_progress(*output.view);
   dispatch(output.events);
+  if (listener_.save_problems) {
+    if (const auto unsaved = evaluator_.state.problems.take_unsaved(output.view->assessment.at))
+      listener_.save_problems(*unsaved);
+  }
   if (output.is_published && listener_.on_view) listener_.on_view(output.view);
 }
 

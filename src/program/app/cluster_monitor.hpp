@@ -49,6 +49,8 @@ class ClusterMonitor {
     std::function<void(const std::vector<model::RecordedCause>&)> save_causes{};
     /// Gets the record of each problem that has ended.
     std::function<void(const alert::Problem&)> on_problem{};
+    /// What restore_problems() needs after a restart, whenever it should be saved.
+    std::function<void(const alert::SavedProblems&)> save_problems{};
   };
 
   ClusterMonitor(Executor executor, net::Resolver& resolver, collect::Schedule& schedule,
@@ -73,6 +75,8 @@ class ClusterMonitor {
   void restore_alerts(alert::RestoredAlerts restored);
   /// The same for the diagnoses that had not ended.
   void restore_causes(std::vector<model::RecordedCause> causes);
+  /// Call it after restore_alerts() and before start(). See alert::ProblemRecorder::restore().
+  void restore_problems(alert::SavedProblems saved, std::optional<WallTime> watched_until);
   /// The versions of its views are above this one.
   void continue_versions(std::uint64_t last) { evaluator_.state.versions_above = last; }
   /// After stop(), if the cluster is no longer configured.

@@ -23,6 +23,7 @@ using namespace std::chrono_literals;
 // After this long without saving, the heartbeat reports failure: a restart would lose alerts.
 constexpr std::chrono::seconds kMaxWithoutSaving{60};
 constexpr std::chrono::seconds kCheckChannelsEvery{5};
+constexpr std::chrono::seconds kForgetDeliveriesEvery{60};
 constexpr std::chrono::minutes kLongestNoticeBackoff{10};
 
 notify::DeliveryOptions delivery_options(const AlertSettings& alerts) {
@@ -85,11 +86,13 @@ Notifications::Notifications(const Settings& settings, Dependencies dependencies
       alerts_(settings.alerts),
       first_cluster_(settings.clusters.front().name),
       saved_(std::move(saved)),
+      last_run_until_(saved_.running_until),
       shared_queue_(std::move(queue)),
       notifier_([this](store::Change change) { writer().add(std::move(change)); }, clock_,
                 std::move(routing), store::AlertHistory(parts_.log_event)),
       monitor_alerts_(notifier_, clock_, parts_.on_monitor_alerts, parts_.invocations),
       digest_(parts_.state.store(), writer(), notifier_.router(), digest_options(alerts_.delivery)),
+      deliveries_(/*is_complete=*/shared_queue_ == nullptr),
       delivery_(delivery_dependencies(), delivery_options(alerts_)),
       scope_(parts_.executor, parts_.logger) {}
 
@@ -97,7 +100,10 @@ notify::ChannelDelivery::Dependencies Notifications::delivery_dependencies() {
   return {.executor = parts_.executor,
           .outbound = parts_.outbound,
           .outbox = outbox(),
-          .history = store::AlertHistory(parts_.log_event),
+          .history = store::AlertHistory(parts_.log_event,
+                                         [this](const auto& notification, const auto& attempt) {
+                                           deliveries_.add(notification, attempt);
+                                         }),
           .firing =
               [this](const std::string& channel) { return notifier_.router().firing_on(channel); },
           .present = [this](const std::string& id) -> std::optional<model::NotifiedAlert> {
@@ -119,10 +125,14 @@ Result<void> Notifications::start() {
   const auto broken = monitor_alerts_.restore(before);
   if (auto restored = notifier_.restore(before, writer().retention_time()); !restored)
     return restored;
+  // The monitor must alert even if it cannot say who was notified before.
+  if (const auto loaded = deliveries_.load(parts_.state.store(), notifier_.router()); !loaded)
+    parts_.logger.warn("cannot read earlier deliveries", {{"why", loaded.error().message}});
   delivery_.start(broken);
   monitor_alerts_.set_channels(delivery_.health());
   scope_.spawn("routing", notifier_.run());
   scope_.spawn("alerts about channels", check_channels());
+  scope_.spawn("deliveries", forget_old_deliveries());
   scope_.spawn("daily digest", digest_.run(parts_.logger));
   writer().start([this] { delivery_.wake(); },
                  [this](const store::WriteFailure& failure, bool is_over) {
@@ -160,6 +170,13 @@ Task<> Notifications::check_channels() {
     co_await async::sleep_until_tick(kCheckChannelsEvery);
     monitor_alerts_.set_channels(delivery_.health());
     for (const auto& [rule, find] : polled_) monitor_alerts_.set_findings(rule, find());
+  }
+}
+
+Task<> Notifications::forget_old_deliveries() {
+  while (true) {
+    co_await async::sleep_until_tick(kForgetDeliveriesEvery);
+    deliveries_.forget_ended(notifier_.router(), clock_.now().wall);
   }
 }
 

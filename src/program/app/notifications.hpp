@@ -65,6 +65,8 @@ class Notifications final : public interfaces::AlertService, public api::DeadLet
   /// If it is enabled. After start().
   void start_heartbeat(std::function<std::vector<notify::ClusterStatus>()> clusters);
 
+  /// When the monitor was last known to run before this start; nullopt: it has not run.
+  std::optional<WallTime> last_run_until() const { return last_run_until_; }
   StateDatabase& state() { return parts_.state; }
   notify::AlertNotifier& notifier() { return notifier_; }
   notify::MonitorAlerts& monitor_alerts() { return monitor_alerts_; }
@@ -88,6 +90,7 @@ class Notifications final : public interfaces::AlertService, public api::DeadLet
   Task<Result<store::AlertHistoryPage>> history(store::AlertHistoryQuery query) override;
   Task<Result<std::vector<store::Attempt>>> attempts(store::AttemptQuery query) override;
   std::vector<notify::ChannelHealth> channels() const override { return delivery_.health(); }
+  const notify::DeliveryLog& deliveries() const override { return deliveries_; }
   Task<Result<notify::TestMessageResult>> send_test_message(std::string channel,
                                                             Deadline deadline) override;
   Task<Result<std::vector<store::DeadLetter>>> dead_letters(std::size_t limit) override;
@@ -103,6 +106,7 @@ class Notifications final : public interfaces::AlertService, public api::DeadLet
   store::Outbox& outbox() { return shared_queue_ ? shared_queue_->outbox() : writer().outbox(); }
   notify::ChannelDelivery::Dependencies delivery_dependencies();
   Task<> check_channels();
+  Task<> forget_old_deliveries();
   Task<> check_fleet();
   Task<> deliver_notice(CoverageNotice notice);
 
@@ -110,11 +114,13 @@ class Notifications final : public interfaces::AlertService, public api::DeadLet
   AlertSettings alerts_;
   std::string first_cluster_;
   SystemClock clock_;
-  notify::AlertNotifier::Saved saved_;                 ///< until start()
+  notify::AlertNotifier::Saved saved_;  ///< until start()
+  std::optional<WallTime> last_run_until_;
   std::unique_ptr<notify::SharedQueue> shared_queue_;  ///< null: notifications wait in state.db
   notify::AlertNotifier notifier_;
   notify::MonitorAlerts monitor_alerts_;
   notify::DigestSender digest_;
+  notify::DeliveryLog deliveries_;
   notify::ChannelDelivery delivery_;
   std::unique_ptr<notify::Heartbeat> heartbeat_;
   std::map<std::string, Find> polled_;  ///< by rule

@@ -36,7 +36,8 @@ bool is_notable(model::EventKind kind) {
 }
 
 std::string notable_types() {
-  std::string types = "alert_firing,alert_changed,alert_resolved,benchmark_ended";
+  std::string types =
+      "alert_firing,alert_changed,alert_resolved,benchmark_ended,monitoring_resumed";
   for (std::uint8_t i = 0; i < static_cast<std::uint8_t>(model::EventKind::kCount); ++i) {
     const auto kind = static_cast<model::EventKind>(i);
     if (is_notable(kind)) types.append(",").append(name_of(kind));

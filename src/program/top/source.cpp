@@ -14,11 +14,14 @@ namespace etcdmon::top {
 
 namespace {
 
-Quorum quorum_of(const Pages& pages, const std::vector<MemberRow>& members) {
+Quorum quorum_of(const Pages& pages) {
   const auto& voters = pages.status.voters;
   const auto& up = pages.status.available;
   if (!voters || !up || pages.status.state == "unknown") return {};
-  const auto cut_off = std::ranges::count(members, "cut off", &MemberRow::state);
+  const auto& names = pages.status.partition.cut_off;
+  const auto cut_off = std::ranges::count_if(pages.members.members, [&names](const auto& member) {
+    return member.voter == true && std::ranges::count(names, member.name) > 0;
+  });
   const int cut = std::min(static_cast<int>(cut_off), static_cast<int>(*up));
   return {.voters = static_cast<int>(*voters), .up = static_cast<int>(*up) - cut, .cut_off = cut};
 }
@@ -390,10 +393,11 @@ ClusterData cluster_data(const Pages& pages) {
   out.name = pages.status.cluster;
   out.at = pages.status.timestamp.value_or(WallTime{});
   out.members = member_rows(pages);
-  out.quorum = quorum_of(pages, out.members);
+  out.quorum = quorum_of(pages);
   out.headline = headline_in(pages.status);
   if (const auto& ended = pages.status.ended; ended.at)
-    out.ended = fmt::format("Ended at {}: {}", since_text(*ended.at, out.at), ended.text);
+    out.ended = fmt::format("Ended at {}{}: {}", since_text(*ended.at, out.at),
+                            ended.is_end_unobserved == true ? " or later" : "", ended.text);
   out.facts = facts_of(pages, out.at);
   out.next = advice_in(pages.status.next);
   out.incident = incident_of(pages, out.at);

@@ -248,6 +248,16 @@ TEST(MemberRows, MarkTheLimitsThatTheMonitorReportsAsExceeded) {
   EXPECT_EQ(member_rows(pages).at(0).above_limit, marks);
 }
 
+TEST(ClusterData, HasTheVotersThatTheMonitorReportsAsCutOff) {
+  Pages pages;
+  pages.status = json{
+      {"voters", 3}, {"available", 3}, {"partition", {{"cut_off", json::array({"m3", "m4"})}}}};
+  pages.members = json::parse(R"({"members": [{"name": "m1", "voter": true},
+      {"name": "m3", "voter": true}, {"name": "m4", "voter": false}]})");
+  EXPECT_EQ(cluster_data(pages).quorum.up, 2);
+  EXPECT_EQ(cluster_data(pages).quorum.cut_off, 1);
+}
+
 TEST(ClusterData, HasNoBackticksInSentences) {
   Pages pages;
   pages.status = json{{"next", {{"text", "Run `alerts test`."}, {"command", "echo `date`"}}}};

@@ -9,6 +9,7 @@
 #include "async/task.hpp"
 #include "base/clock.hpp"
 #include "base/result.hpp"
+#include "notify/delivery_log.hpp"
 #include "notify/delivery_worker.hpp"
 #include "notify/test_message.hpp"
 #include "store/state_store.hpp"
@@ -40,6 +41,7 @@ class AlertService {
   /// Attempts to deliver notifications, newest first.
   virtual Task<Result<std::vector<store::Attempt>>> attempts(store::AttemptQuery query) = 0;
   virtual std::vector<notify::ChannelHealth> channels() const = 0;
+  virtual const notify::DeliveryLog& deliveries() const = 0;
   /// Sends a message through the channel and waits for the result. At `deadline`, the channel has
   /// timed out.
   /// Errors: kNotFound; kInvalidArgument: not configured; kUnavailable: another test is running.

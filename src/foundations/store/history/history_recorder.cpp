@@ -4,6 +4,8 @@
 #include <filesystem>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "model/periods.hpp"
 #include "store/history/memory_history.hpp"
 #include "store/history/open_history.hpp"
@@ -39,7 +41,9 @@ EventLogEntry to_log_entry(const model::Event& event) {
           .member = event.member,
           .subject = event.subject,
           .text = event.text,
-          .detail = event.cause ? to_event_detail(*event.cause) : std::string()};
+          .detail = event.cause       ? to_event_detail(*event.cause)
+                    : event.count > 1 ? fmt::format(R"({{"count":{}}})", event.count)
+                                      : std::string()};
 }
 
 struct OpenedBackend {

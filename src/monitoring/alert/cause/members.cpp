@@ -117,6 +117,10 @@ void add_other_members(const Measurements& cluster, const std::vector<std::size_
   std::vector<std::string> earlier;
   std::vector<std::string> together;
   std::vector<std::string> later;
+  std::vector<std::string> unobserved;
+  const auto is_unobserved = [&cluster](std::size_t i) {
+    return cluster.assessment().is_start_unobserved(cluster.judged(i).since);
+  };
   for (const auto i : missing) {
     const auto& judged = cluster.judged(i);
     const auto silent_for =
@@ -126,12 +130,15 @@ void add_other_members(const Measurements& cluster, const std::vector<std::size_
                               .at = cluster.assessment().at.wall - silent_for});
     const auto after = judged.since - cluster.judged(own).since;
     auto& others = after > kTogether ? later : (after < -kTogether ? earlier : together);
-    if (i != own) others.push_back(cluster.name(i));
+    // Nobody has seen in which order they stopped.
+    if (i != own)
+      (is_unobserved(i) && is_unobserved(own) ? unobserved : others).push_back(cluster.name(i));
   }
   const auto add = [&cause](std::vector<std::string>& names, std::string_view what) {
     std::ranges::sort(names);
     if (!names.empty()) cause.text += fmt::format(" {} {}.", model::join_names(names), what);
   };
+  add(unobserved, "had also stopped while the monitor was not running");
   add(together, "stopped responding at the same time");
   add(earlier, "had stopped responding earlier");
   add(later, "stopped responding later");

@@ -2,11 +2,15 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
+#include <span>
+#include <string_view>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "alert/headline/present_problems.hpp"
+#include "alert/headline/problem_recorder.hpp"
 #include "alert/maintenance/expected_alerts.hpp"
 
 namespace etcdmon::alert {
@@ -62,18 +66,50 @@ void add_other_verdicts(const model::ClusterView& cluster, const Problems& probl
   }
 }
 
-// The alert of the worst problem may resolve before the other alerts of its incident. Of equally
-// bad problems, the first one counts. Precondition: `ended` has ended.
-Problem worst_of_incident(const Problem& ended, const model::ClusterView& cluster) {
-  if (!cluster.problems || ended.incident.empty()) return ended;
-  const auto order = [](const Problem& one) { return std::pair(rank_of(one), one.since); };
-  const auto* worst = &ended;
-  for (const auto& record : *cluster.problems) {
-    if (record.incident == ended.incident && record.until && !record.is_planned &&
-        order(record) < order(*worst))
-      worst = &record;
+// Of the records, and of the alerts that have none. The record of a loss has no end to show.
+std::vector<const Problem*> ended_problems_of(const model::ClusterView& cluster,
+                                              const Problems& problems) {
+  const auto records = cluster.problems ? std::span(*cluster.problems) : std::span<const Problem>();
+  std::vector<const Problem*> ended;
+  std::set<std::string_view> recorded;
+  for (const auto& record : records) {
+    if (!record.until || is_loss(record)) continue;
+    recorded.insert(record.alert_id);
+    if (!record.is_planned && is_worth_recording(record)) ended.push_back(&record);
   }
-  return *worst;
+  for (const auto& problem : problems.ended) {
+    // Without another problem, the headline names a loss.
+    const bool is_headline = is_loss(problem) && problems.present.empty();
+    if (!is_headline && !recorded.contains(problem.alert_id)) ended.push_back(&problem);
+  }
+  return ended;
+}
+
+bool belong_together(const Problem& one, const Problem& other) {
+  if (!one.incident.empty() && !other.incident.empty()) return one.incident == other.incident;
+  return one.since <= other.until && other.since <= one.until;
+}
+
+// The worst problem of the last disturbance. Symptoms outlast a failure, so they do not count as a
+// later one. nullptr: nothing has ended since `from`.
+const Problem* last_ended(std::span<const Problem* const> ended, WallTime from) {
+  const auto recency = [](const Problem* one) {
+    return std::pair(kinds::kFailures.has(ref_of(*one).kind), one->until);
+  };
+  const Problem* last = nullptr;
+  for (const auto* const problem : ended) {
+    if (problem->until >= from && (last == nullptr || recency(problem) > recency(last)))
+      last = problem;
+  }
+  if (last == nullptr) return nullptr;
+  const auto order = [](const Problem* one) {
+    return std::pair(rank_of(*one), -one->until->time_since_epoch());
+  };
+  const auto* worst = last;
+  for (const auto* const problem : ended) {
+    if (belong_together(*problem, *last) && order(problem) < order(worst)) worst = problem;
+  }
+  return worst;
 }
 
 std::optional<WallTime> end_in_list(const Problem& problem) {
@@ -126,11 +162,13 @@ std::optional<EndedProblem> ended_problem(const model::ClusterView& cluster,
                                           const Problems& problems) {
   const auto& [present, ended] = problems;
   // The headline names a loss, and a problem from which the cluster has not recovered.
-  if (ended.empty() || cluster.assessment.healthy != true ||
-      (present.empty() && is_loss(ended.front())) || !std::ranges::all_of(present, is_standing))
+  if (cluster.assessment.healthy != true || !std::ranges::all_of(present, is_standing) ||
+      (present.empty() && !ended.empty() && is_loss(ended.front())))
     return std::nullopt;
-  const auto worst = worst_of_incident(ended.front(), cluster);
-  return EndedProblem{worst.rule, describe_past(worst), *worst.until};
+  const auto* const last =
+      last_ended(ended_problems_of(cluster, problems), cluster.assessment.at.wall - kEndedIsShown);
+  if (last == nullptr) return std::nullopt;
+  return EndedProblem{last->rule, describe_past(*last), *last->until, last->is_end_unobserved};
 }
 
 std::vector<Problem> problems_of_alerts(const model::ClusterView& cluster) {

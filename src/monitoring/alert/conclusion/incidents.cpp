@@ -56,6 +56,7 @@ Problem worst_problem_of(const model::Incident& incident) {
                             is_known ? effect.since : incident.started_at);
   problem.limit = effect.threshold;
   problem.paused = effect.paused;
+  problem.is_start_unobserved = effect.is_start_unobserved;
   problem.is_end_unobserved = incident.is_end_unobserved;
   problem.worst_of_incident = effect.level;
   problem.summary = incident.title;
@@ -83,6 +84,9 @@ model::IncidentSummary summary_of_open(const model::Incident& incident, std::vec
   return {.headline = with_expired_leases(describe_first(ranked), incident.expired_leases),
           .problem_began_at = first_start_of(named, incident),
           .problem_ended_at = named.until,
+          .is_start_unobserved = named.rule == incident.effect.rule
+                                     ? incident.effect.is_start_unobserved
+                                     : named.is_start_unobserved,
           .is_end_unobserved = incident.is_end_unobserved || named.is_end_unobserved,
           .has_active_problem = is_active,
           .order = order_of_incident(named, is_active)};

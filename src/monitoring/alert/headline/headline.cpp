@@ -60,6 +60,7 @@ void add_effect(const model::Alert& alert, model::IncidentEffect& effect) {
   effect.subject = alert.subject;
   effect.threshold = alert.threshold;
   effect.since = alert.pending_since;
+  effect.is_start_unobserved = alert.is_start_unobserved;
   effect.paused = {};
   effect.member_state = alert.member_state;
 }

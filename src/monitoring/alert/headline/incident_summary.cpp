@@ -39,6 +39,7 @@ model::IncidentSummary summary_of_ended(const model::Incident& incident, WallTim
   return {.headline = with_expired_leases(std::move(headline), incident.expired_leases),
           .problem_began_at = problem.since,
           .problem_ended_at = until,
+          .is_start_unobserved = problem.is_start_unobserved,
           .is_end_unobserved = problem.is_end_unobserved};
 }
 

@@ -113,8 +113,10 @@ void add_state(std::string_view subject, const ClusterView& cluster, Problem& pr
       problem.is_repaired = model::is_corruption_repaired(cluster.observation, cluster.assessment);
       return;
     case kCertificateExpired:
-      if (const auto* const expired = certificate_of(subject, cluster))
+      if (const auto* const expired = certificate_of(subject, cluster)) {
         problem.since = expired->not_after;
+        problem.is_start_unobserved = false;
+      }
       return;
     case kOther:
       problem.is_data_at_risk =
@@ -308,6 +310,14 @@ void add_verdicts(const ClusterView& cluster, const std::vector<bool>& reported,
     problem.summary = verdict.summary;
     problem.fires = false;
     problem.is_planned = is_planned(cluster, rule, verdict.subject);
+    problem.is_start_unobserved = cluster.assessment.is_start_unobserved(verdict.since);
+    const auto pending = std::ranges::find(*cluster.alerts, problem.alert_id, &model::Alert::id);
+    if (pending != cluster.alerts->end()) {
+      problem.is_start_unobserved |= (*pending)->is_start_unobserved;
+      problem.member_state = (*pending)->member_state;
+    } else if (const auto* const member = cluster.assessment.find_member(verdict.subject)) {
+      problem.member_state = member->state.kind;
+    }
     add_state(verdict.subject, cluster, problem);
     problem.otherwise = effect_of_others(cluster);
   }
@@ -341,6 +351,9 @@ Problem stated_problem_of(const model::Alert& alert) {
   problem.incident = alert.incident;
   problem.limit = alert.threshold;
   problem.paused = alert.paused;
+  problem.returned_at = alert.returned_at;
+  problem.member_state = alert.member_state;
+  problem.is_start_unobserved = alert.is_start_unobserved;
   problem.is_end_unobserved = alert.is_end_unobserved;
   problem.summary = alert.summary;
   if (alert.value > 100 &&

@@ -116,7 +116,7 @@ Texts texts_of(const Problem& problem) {
 }
 
 std::string length_of(const Problem& problem, Duration lasted) {
-  return (problem.is_end_unobserved ? "at least " : "") + exact_duration(lasted);
+  return (problem.has_blind_spot() ? "at least " : "") + exact_duration(lasted);
 }
 
 // `lasted`: how long the problem lasted, for texts in the past tense.
@@ -125,12 +125,13 @@ std::string fill(std::string_view text, const Problem& problem, std::string_view
   const auto count = problem.members.size();
   const bool one = count <= 1;
   const auto limit = problem.limit ? human_seconds(*problem.limit) : std::string("the limit");
+  const auto* const since = problem.is_start_unobserved ? "{since} or earlier" : "{since}";
   return fmt::format(fmt::runtime(text), fmt::arg("members", members),
                      fmt::arg("number", one ? "One member" : fmt::format("{} members", count)),
                      fmt::arg("are", one ? "is" : "are"), fmt::arg("were", one ? "was" : "were"),
                      fmt::arg("have", one ? "has" : "have"), fmt::arg("it", one ? "it" : "them"),
                      fmt::arg("keep", one ? "keeps" : "keep"), fmt::arg("limit", limit),
-                     fmt::arg("since", "{since}"), fmt::arg("until", "{until}"),
+                     fmt::arg("since", since), fmt::arg("until", "{until}"),
                      fmt::arg("lasted", length_of(problem, lasted)));
 }
 
@@ -248,6 +249,7 @@ Problem problem_of(std::string_view rule, std::string_view subject, Severity sev
 
 void add_past_state(model::State state, Problem& problem) {
   if (problem.kind != kMemberDown && problem.kind != kOneMoreFailure) return;
+  problem.member_state = state;
   if (state == model::State::kOutOfReach) problem.kind = kMonitorCutOff;
   problem.is_unproven = state == model::State::kUnknown;
 }

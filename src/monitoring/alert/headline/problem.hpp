@@ -60,9 +60,15 @@ struct Problem {
   std::string_view method{};   ///< that has most of the failed requests; empty: none
   /// As in Verdict. Without a view of the cluster, it is assumed for DataLost.
   bool is_data_at_risk = false;
-  bool is_repaired = false;        ///< of a CORRUPT alarm: the members have the same data again
-  bool is_planned = false;         ///< a maintenance causes it, so it is only recorded
-  bool is_end_unobserved = false;  ///< as in Alert: it lasted at least until `until`
+  bool is_repaired = false;          ///< of a CORRUPT alarm: the members have the same data again
+  bool is_planned = false;           ///< a maintenance causes it, so it is only recorded
+  bool is_start_unobserved = false;  ///< as in Alert: it began at `since` or earlier
+  bool is_end_unobserved = false;    ///< as in Alert: it lasted at least until `until`
+  std::optional<WallTime> returned_at{};            ///< as in Alert
+  model::State member_state = model::State::kDown;  ///< as in Alert
+
+  /// Its length is a lower bound.
+  bool has_blind_spot() const { return is_start_unobserved || is_end_unobserved; }
 };
 
 /// The problems of a cluster at one moment. Both lists begin with the worst.

@@ -33,7 +33,10 @@ void merge(const Problem& from, Problem& problem) {
   const bool is_later = from.since > problem.since;
   const bool is_first = problem.members.empty() && !from.members.empty();
   problem.start = is_first || from.start == problem.start ? from.start : StartProgress::kNone;
-  if (is_first || is_later == (level_of(problem) == Impact::kNone)) problem.since = from.since;
+  if (is_first || is_later == (level_of(problem) == Impact::kNone)) {
+    problem.since = from.since;
+    problem.is_start_unobserved = from.is_start_unobserved;
+  }
   for (const auto& name : from.members) {
     if (std::ranges::find(problem.members, name) == problem.members.end())
       problem.members.push_back(name);

@@ -15,7 +15,7 @@ struct Ending {
   Duration lasted{0};
   /// False: the alert ends because its rule has had no new values of the member for long.
   bool has_values = true;
-  bool is_unobserved = false;  ///< as Alert::is_end_unobserved
+  bool is_unobserved = false;  ///< the monitor has missed its start or its end
 };
 
 /// A rule also stops finding a problem because something worse hides it, or because no member

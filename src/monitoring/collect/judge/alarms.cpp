@@ -80,6 +80,19 @@ bool has_alarm(const CheckContext& context) {
   return !present_alarms(context, context.memory.alarms).empty();
 }
 
+std::optional<std::vector<AlarmEntry>> known_alarms(const CheckContext& context) {
+  const auto& seen = context.input.observation;
+  const auto& present = context.memory.alarms.present;
+  // A member that refuses Status may still answer the Alarm RPC.
+  const bool has_list = seen.alarms_at && !seen.alarms_not_authorised;
+  const auto answers = [has_list](const model::MemberFacts& member) {
+    const bool refuses = member.pulse && !member.pulse->ok();
+    return member.missed == 0 && (refuses ? has_list : member.status.has_value());
+  };
+  if (present.empty() && std::ranges::none_of(seen.members, answers)) return std::nullopt;
+  return present;
+}
+
 namespace {
 
 // nullopt: the size or the quota of that member is not known.

@@ -54,6 +54,8 @@ class VerdictCollector {
 
 /// etcd refuses writes: its database is full or damaged.
 bool has_alarm(const CheckContext& context);
+/// After report_alarms(). nullopt: none is known, and no member can be asked.
+std::optional<std::vector<model::AlarmEntry>> known_alarms(const CheckContext& context);
 
 /// No client can connect to it, although an old connection of the monitor may still work.
 bool has_expired_certificate(const Subject& subject, WallTime now);

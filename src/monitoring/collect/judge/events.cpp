@@ -22,9 +22,9 @@ class EventRecorder {
       : input_(input), events_(events) {}
 
   void add(EventKind kind, Severity severity, MemberId member, std::string subject,
-           std::string text) {
+           std::string text, int count = 1) {
     events_.push_back({kind, severity, input_.observation.cluster, member, std::move(subject),
-                       std::move(text), input_.observation.at.wall});
+                       std::move(text), input_.observation.at.wall, nullptr, count});
   }
   void add_for(EventKind kind, Severity severity, const Subject& subject, std::string text) {
     add(kind, severity, subject.facts->entry.id, subject.label, std::move(text));
@@ -163,7 +163,13 @@ void add_leader_events(const JudgeInput& input, const model::LeaderAssessment& l
                      ? "The cluster has no leader."
                      : fmt::format("The cluster has no leader: {}.", memory.loss_reason));
   }
-  reported.leader_lost = lost || (reported.leader_lost && memory.leaderless_since);
+  // The first leader after a restart of the monitor is no change, but it ends a reported loss.
+  if (reported.leader_lost && leader.leader && leader.changes == 0 && memory.since == input.now) {
+    recorder.add(
+        EventKind::kLeaderChanged, Severity::kInfo, *leader.leader, leader.name,
+        fmt::format("The cluster has a leader again: {} (term {}).", leader.name, leader.term));
+  }
+  reported.leader_lost = lost || (reported.leader_lost && memory.current.none());
   const auto news =
       std::min<std::uint64_t>(leader.changes - reported.leader_changes, leader.history.size());
   const auto end = leader.history.end();
@@ -173,8 +179,8 @@ void add_leader_events(const JudgeInput& input, const model::LeaderAssessment& l
     while (change->from.none() && std::next(change) != end && std::next(change)->from.none())
       ++change;
     const auto to = input.label_of(change->to);
-    std::string text = change != first ? fmt::format("The leader changed {} times, last to {}",
-                                                     std::distance(first, change) + 1, to)
+    const auto count = static_cast<int>(std::distance(first, change)) + 1;
+    std::string text = count > 1 ? fmt::format("The leader changed {} times, last to {}", count, to)
                        : change->from == change->to ? fmt::format("{} was re-elected leader", to)
                        : change->from.none()        ? fmt::format("The leader changed to {}", to)
                                              : fmt::format("The leader changed from {} to {}",
@@ -182,7 +188,8 @@ void add_leader_events(const JudgeInput& input, const model::LeaderAssessment& l
     text += fmt::format(" (term {})", change->term);
     if (!change->reason.empty() && change->from != change->to) text += ": " + change->reason;
     text += '.';
-    recorder.add(EventKind::kLeaderChanged, Severity::kInfo, change->to, to, std::move(text));
+    recorder.add(EventKind::kLeaderChanged, Severity::kInfo, change->to, to, std::move(text),
+                 count);
   }
   reported.leader_changes = leader.changes;
 }
@@ -295,17 +302,39 @@ std::string describe_cleared(const model::Verdict& verdict,
                      remains ? "" : " No member has it any more.");
 }
 
-void add_verdict_events(const std::vector<model::Verdict>& now,
-                        const std::vector<model::Verdict>& before, EventRecorder& recorder) {
+void add_cleared_event(const model::Verdict& verdict, const std::vector<model::Verdict>& now,
+                       EventRecorder& recorder) {
+  recorder.add(is_alarm(verdict.check) ? EventKind::kAlarmCleared : EventKind::kVerdictCleared,
+               Severity::kInfo, verdict.member, verdict.subject, describe_cleared(verdict, now));
+}
+
+// The evidence of most checks takes time, so only an outage is known to be over at once.
+void settle_earlier_verdicts(const model::Assessment& assessment, EventMemory& reported,
+                             EventRecorder& recorder) {
+  constexpr std::chrono::seconds kFoundAgainWithin{90};
+  std::erase_if(reported.before_restart, [&](const model::Verdict& verdict) {
+    if (holds(assessment.verdicts, verdict)) return true;
+    if (verdict.check != Check::kQuorumLost && !is_alarm(verdict.check))
+      return assessment.at.steady - verdict.since >= kFoundAgainWithin;
+    if (assessment.quorum.has_quorum != true || (is_alarm(verdict.check) && !assessment.alarms))
+      return false;
+    add_cleared_event(verdict, assessment.verdicts, recorder);
+    return true;
+  });
+}
+
+void add_verdict_events(const std::vector<model::Verdict>& now, const EventMemory& reported,
+                        EventRecorder& recorder) {
   for (const auto& verdict : now) {
-    if (has_own_event(verdict.check) || holds(before, verdict)) continue;
+    if (has_own_event(verdict.check) || holds(reported.verdicts, verdict) ||
+        holds(reported.before_restart, verdict))
+      continue;
     recorder.add(is_alarm(verdict.check) ? EventKind::kAlarmRaised : EventKind::kVerdictRaised,
                  verdict.severity, verdict.member, verdict.subject, verdict.summary);
   }
-  for (const auto& verdict : before) {
+  for (const auto& verdict : reported.verdicts) {
     if (has_own_event(verdict.check) || has_no_end(verdict.check) || holds(now, verdict)) continue;
-    recorder.add(is_alarm(verdict.check) ? EventKind::kAlarmCleared : EventKind::kVerdictCleared,
-                 Severity::kInfo, verdict.member, verdict.subject, describe_cleared(verdict, now));
+    add_cleared_event(verdict, now, recorder);
   }
 }
 
@@ -335,7 +364,8 @@ std::vector<Event> find_events(const JudgeInput& input, const model::Assessment&
   add_leader_events(input, assessment.leader, state.leader, reported, recorder);
   add_restore_event(input, assessment.leader, state, reported, recorder);
   add_compaction_event(input, reported, recorder);
-  add_verdict_events(assessment.verdicts, reported.verdicts, recorder);
+  add_verdict_events(assessment.verdicts, reported, recorder);
+  settle_earlier_verdicts(assessment, reported, recorder);
   reported.at = input.observation.at;
   reported.auth_required = is_refused;
   if (reported.verdicts != assessment.verdicts) reported.verdicts = assessment.verdicts;

@@ -154,6 +154,7 @@ Judgement judge(JudgeStatePtr state, const model::Observation& observation,
                              *state};
   assessment.quorum.unknown = count_unknown_voters(context);
   assessment.verdicts = find_verdicts(context);
+  assessment.alarms = known_alarms(context);
   assessment.outage_since = find_outage(context, assessment.verdicts);
   assessment.members = assess_members(context, assessment.verdicts);
   assessment.healthy = cluster_health(context, assessment.verdicts);

@@ -26,6 +26,10 @@ JudgeStatePtr make_judge_state();
 /// cluster's firing alerts before the restart.
 JudgeStatePtr make_judge_state(const std::vector<model::Alert>& firing, Now now);
 
+/// After a restart of the monitor: events have reported the start of this pending or firing alert's
+/// problem, so they report only its end.
+void restore_reported(JudgeState& state, const model::Alert& alert, Now now);
+
 /// After a restart of the monitor: counts these changes by their wall times, oldest first.
 void restore_leader_changes(JudgeState& state, std::vector<model::LeaderChange> changes, Now now);
 

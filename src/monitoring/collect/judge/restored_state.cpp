@@ -21,8 +21,13 @@ MemberMemory& memory_of(JudgeState& state, MemberId id, SteadyTime now) {
   if (known != state.members.end()) return *known;
   auto& memory = state.members.emplace_back();
   memory.id = id;
-  memory.reach.since = now;
+  memory.state.since = memory.reach.since = now;
   return memory;
+}
+
+MemberId member_of_alert(const model::Alert& alert) {
+  const auto label = alert.labels->find("member_id");
+  return MemberId{label == alert.labels->end() ? 0 : parse_hex(label->second).value_or(0)};
 }
 
 /// An alert that was firing when the monitor stopped, and the memory that its check needs.
@@ -111,10 +116,9 @@ JudgeStatePtr make_judge_state(const std::vector<model::Alert>& firing, Now now)
     const auto check =
         alert.rule == "DataLost" ? Check::kDataRolledBack : model::parse_check(alert.rule);
     if (!check) continue;
-    const auto label = alert.labels->find("member_id");
-    const auto id = label == alert.labels->end() ? std::nullopt : parse_hex(label->second);
+    const auto id = member_of_alert(alert);
     MemberMemory no_member;
-    auto& member = id ? memory_of(*state, MemberId{*id}, now.steady) : no_member;
+    auto& member = id.none() ? no_member : memory_of(*state, id, now.steady);
     kRestores.at(static_cast<std::size_t>(*check))({alert, since, now.steady, *state, member});
   }
   // Without a majority, several members would have an alert.
@@ -124,6 +128,24 @@ JudgeStatePtr make_judge_state(const std::vector<model::Alert>& firing, Now now)
   if (std::ranges::count_if(state->members, differs) == 1)
     std::ranges::find_if(state->members, differs)->divergence.outvoted_in = Check::kDataDivergence;
   return state;
+}
+
+void restore_reported(JudgeState& state, const model::Alert& alert, Now now) {
+  const auto check = model::parse_check(alert.rule);
+  if (!check || alert.cleared_at) return;
+  const auto id = member_of_alert(alert);
+  if ((check == Check::kMemberUnreachable || check == Check::kMemberHung) && !id.none()) {
+    auto& reported = memory_of(state, id, now.steady).reported;
+    reported.down = true;
+    reported.peers_see_it = alert.member_state == model::State::kOutOfReach;
+  }
+  state.reported.leader_lost |= check == Check::kQuorumLost || check == Check::kNoLeader;
+  state.reported.before_restart.push_back({.check = *check,
+                                           .member = id,
+                                           .subject = alert.subject,
+                                           .summary = {},
+                                           .detail = {},
+                                           .since = now.steady});
 }
 
 void restore_known_cluster(JudgeState& state, const model::KnownCluster& known) {

@@ -12,6 +12,7 @@
 #include "alert/rule.hpp"
 #include "base/rfc3339.hpp"
 #include "insight/explain/occurrences.hpp"
+#include "insight/recorded_problems.hpp"
 #include "model/texts.hpp"
 
 namespace etcdmon::insight {
@@ -46,6 +47,7 @@ constexpr auto kEvents = std::to_array<EventRow>({
     {"member_promoted", CauseKind::kChange},
     {"member_removed", CauseKind::kChange},
     {"member_restarted", CauseKind::kMember},
+    {"monitoring_resumed", CauseKind::kChange},
     {"repair_step", CauseKind::kChange},
     {"version_changed", CauseKind::kChange},
 });
@@ -127,7 +129,7 @@ class EventList {
   Occurrence* add(const EventLogEntry& event, CauseKind cause, WallTime at) {
     if (at < from_) return nullptr;
     auto& [occurrence, count] = repeated_[{event.type, repetition_key(event)}];
-    if (count++ == 0) {
+    if (std::exchange(count, count + count_in(event)) == 0) {
       occurrence = {.at = at,
                     .cause = cause,
                     .member = member_of(event),

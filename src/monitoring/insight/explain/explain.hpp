@@ -75,6 +75,8 @@ struct ExplainedProblem {
   alert::SideObservations observations{};  ///< if the cause is not known
   std::string past_text{};                 ///< "m2 was down for 40 s."; empty: it lasts
   std::size_t rank = 0;                    ///< in its list: 1 is the worst, or the newest of those
+  /// The position in its list of the problem whose entry also covers this one; nullopt: its own.
+  std::optional<std::size_t> shown_with{};
 };
 
 struct Explanation {

@@ -88,6 +88,38 @@ TEST(Explain, SaysThatNothingWasRecorded) {
   EXPECT_FALSE(found.history_begins);
 }
 
+TEST(Explain, SumsUpARollingRestart) {
+  const struct {
+    const char* name;
+    std::vector<int> stopped_before;  ///< m1, m2, …; each is down for 12 s
+    bool are_restarted;
+    std::vector<std::string> entries;
+  } table[] = {
+      {"one at a time",
+       {400, 300, 200, 100},
+       true,
+       {"m1, m2, m3 and m4 were restarted one at a time, each down for up to 12 s."}},
+      {"at the same time", {300, 295}, true, {"m1 was down for 12 s.", "m2 was down for 12 s."}},
+      {"far apart", {1'500, 100}, true, {"m1 was down for 12 s.", "m2 was down for 12 s."}},
+      {"no restarts", {300, 200}, false, {"m1 was down for 12 s.", "m2 was down for 12 s."}}};
+  for (const auto& row : table) {
+    QuietPast quiet;
+    int number = 0;
+    for (const int before : row.stopped_before) {
+      const auto member = fmt::format("m{}", ++number);
+      quiet.problem("MemberUnreachable", member, "It is down.", seconds(before),
+                    seconds(before - 12));
+      if (row.are_restarted) quiet.add(seconds(before - 15), "member_restarted", member, "");
+    }
+    std::vector<std::string> entries;
+    const auto found = explain(quiet.past());
+    for (const auto& problem : found.earlier) {
+      if (!problem.shown_with) entries.push_back(problem.past_text);
+    }
+    EXPECT_EQ(entries, row.entries) << row.name;
+  }
+}
+
 TEST(Explain, StatesObservationsWithoutCallingThemACause) {
   QuietPast quiet;
   quiet.problem("HighLatency", "m1", "Reads are slow.", seconds(50));

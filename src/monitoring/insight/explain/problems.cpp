@@ -3,13 +3,18 @@
 #include <chrono>
 #include <functional>
 #include <iterator>
+#include <memory>
 #include <utility>
+
+#include <fmt/format.h>
 
 #include "alert/cause/explains.hpp"
 #include "alert/headline/cause_problem.hpp"
 #include "alert/headline/failed_requests.hpp"
 #include "alert/headline/recorded_order.hpp"
+#include "base/units.hpp"
 #include "insight/explain/occurrences.hpp"
+#include "model/texts.hpp"
 
 namespace etcdmon::insight {
 
@@ -127,6 +132,68 @@ std::vector<ExplainedProblem> with_causes(const std::vector<Problem>& problems,
   return listed;
 }
 
+void fold_problems(std::vector<ExplainedProblem>& listed) {
+  std::vector<Problem> problems;
+  for (const auto& one : listed) {
+    auto& problem =
+        problems.emplace_back(alert::problem_of(one.rule, one.subject, one.severity, one.since));
+    problem.until = one.until;
+    if (one.cause.is_confident()) problem.confirmed_cause = one.cause.key();
+    if (one.rule.empty()) problem.cause = std::make_shared<const model::Diagnosis>(one.cause);
+  }
+  const auto leaders = alert::leaders_among(problems);
+  for (std::size_t i = 0; i < listed.size(); ++i) {
+    if (leaders[i] != i) listed[i].shown_with = leaders[i];
+  }
+}
+
+// A restart shows in the member's next page of metrics.
+bool is_restart(const ExplainedProblem& problem, const RecordedPast& past) {
+  return alert::kinds::kLostMember.has(alert::ref_of(problem.rule, {}).kind) &&
+         std::ranges::any_of(past.events, [&problem](const store::EventLogEntry& event) {
+           return event.type == "member_restarted" && event.subject == problem.subject &&
+                  event.at >= problem.since && event.at <= *problem.until + alert::kMeasuredWithin;
+         });
+}
+
+// `steps`: positions in `earlier`.
+void sum_up_restarts(const std::vector<std::size_t>& steps,
+                     std::vector<ExplainedProblem>& earlier) {
+  if (steps.size() < 2) return;
+  auto& first = earlier[steps.front()];
+  std::vector<std::string> members;
+  Duration longest = std::chrono::seconds(1);
+  for (const auto i : steps) {
+    auto& step = earlier[i];
+    members.push_back(step.subject);
+    longest = std::max<Duration>(longest, *step.until - step.since);
+    first.rank = std::min(first.rank, step.rank);
+    if (&step != &first) step.shown_with = steps.front();
+  }
+  first.past_text = fmt::format("{} were restarted one at a time, each down for up to {}.",
+                                model::join_names(members), exact_duration(longest));
+}
+
+// Different members that were restarted one after another are one entry. `earlier` is sorted.
+void sum_up_rolling_restarts(const RecordedPast& past, std::vector<ExplainedProblem>& earlier) {
+  constexpr std::chrono::minutes kLongestPause{10};
+  // Records have whole seconds.
+  constexpr std::chrono::seconds kRounding{1};
+  std::vector<std::size_t> steps;
+  for (std::size_t i = 0; i < earlier.size(); ++i) {
+    const auto& problem = earlier[i];
+    if (problem.shown_with || !is_restart(problem, past)) continue;
+    const auto is_its_member = [&](std::size_t step) {
+      return earlier[step].subject == problem.subject;
+    };
+    const auto pause = steps.empty() ? Duration(0) : problem.since - *earlier[steps.back()].until;
+    if (pause < -kRounding || pause > kLongestPause || std::ranges::any_of(steps, is_its_member))
+      sum_up_restarts(std::exchange(steps, {}), earlier);
+    steps.push_back(i);
+  }
+  sum_up_restarts(steps, earlier);
+}
+
 }  // namespace
 
 void add_problems(const RecordedPast& past, Explanation& explanation) {
@@ -140,6 +207,9 @@ void add_problems(const RecordedPast& past, Explanation& explanation) {
   explanation.problems = with_causes(present, past, at);
   explanation.earlier = with_causes(worst, past, std::nullopt);
   std::ranges::stable_sort(explanation.earlier, {}, &ExplainedProblem::since);
+  fold_problems(explanation.problems);
+  fold_problems(explanation.earlier);
+  sum_up_rolling_restarts(past, explanation.earlier);
 }
 
 }  // namespace etcdmon::insight

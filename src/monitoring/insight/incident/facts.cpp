@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 #include <utility>
 
 #include <fmt/format.h>
@@ -11,6 +12,7 @@
 #include "alert/headline/headline.hpp"
 #include "alert/headline/names.hpp"
 #include "insight/incident/times.hpp"
+#include "insight/recorded_problems.hpp"
 #include "model/texts.hpp"
 
 namespace etcdmon::insight {
@@ -74,6 +76,7 @@ struct FactLine {
   ProblemRef topic{};
   std::vector<std::string> members{};  ///< of its alerts; its text is that of the first
   std::string past{};  ///< replaces the text if the fact has ended; empty: it has no other text
+  int count = 1;       ///< of an event that stands for several
   bool has_restart = false;
   bool is_end_unobserved = false;  ///< it lasted at least until `fact.until`
 
@@ -90,6 +93,7 @@ struct FactLine {
     fact.until = until ? std::optional(std::max(*until, fact.since)) : std::nullopt;
   }
   void extend_to(const FactLine& other) {
+    if (other.fact.since < fact.since) fact.is_start_unobserved = other.fact.is_start_unobserved;
     fact.since = std::min(fact.since, other.fact.since);
     fact.kind = std::min(fact.kind, other.fact.kind);
     fact.severity = std::max(fact.severity, other.fact.severity);
@@ -112,7 +116,41 @@ const store::EventLogEntry* end_of_event(const store::EventLogEntry& start, cons
   return found == events.end() ? nullptr : &*found;
 }
 
-FactLines lines_of_events(const model::Incident& incident, const IncidentLogs& logs) {
+std::vector<alert::BlindSpot> blind_spots_in(const IncidentLogs& logs) {
+  std::vector<alert::BlindSpot> spots;
+  for (const auto* const events : {&logs.events, &logs.events_of_others}) {
+    for (const auto& event : *events) {
+      if (const auto spot = blind_spot_in(event)) spots.push_back(*spot);
+    }
+  }
+  return spots;
+}
+
+FactLines lines_of_blind_spots(const std::vector<alert::BlindSpot>& spots) {
+  FactLines lines;
+  for (const auto& spot : spots) {
+    FactLine line{.fact = {.since = spot.since,
+                           .text = spot.is_noticeable() ? "The monitor was not running."
+                                                        : "The monitor was restarted."},
+                  .topic = {kinds::kOther, kMonitoringResumed}};
+    if (spot.is_noticeable()) line.end_at(spot.until);
+    lines.push_back(std::move(line));
+  }
+  return lines;
+}
+
+// The first look after a blind spot dates a start or an end from when it was found.
+void mark_unobserved(const std::vector<alert::BlindSpot>& spots, FactLine& line) {
+  for (const auto& spot : spots) {
+    line.fact.is_start_unobserved |= spot.hides(line.fact.since);
+    if (!line.fact.until || line.fact.since > spot.since || !spot.hides(*line.fact.until)) continue;
+    line.end_at(spot.since);
+    line.is_end_unobserved = true;
+  }
+}
+
+FactLines lines_of_events(const model::Incident& incident, const IncidentLogs& logs,
+                          const std::vector<alert::BlindSpot>& spots) {
   std::vector<const store::EventLogEntry*> own;
   for (const auto& event : logs.events) own.push_back(&event);
   std::ranges::stable_sort(own, {}, &store::EventLogEntry::at);
@@ -129,7 +167,8 @@ FactLines lines_of_events(const model::Incident& incident, const IncidentLogs& l
                            .severity = event.severity,
                            .text = alert::first_sentence(event.text)},
                   .topic = {row->kind, row->type},
-                  .past = fmt::format(fmt::runtime(row->past), event.subject)};
+                  .past = fmt::format(fmt::runtime(row->past), event.subject),
+                  .count = count_in(event)};
     if (is_of_one_member(event.type)) line.topic.subject = event.subject;
     if (!row->ends_with.empty()) {
       const auto* const end = end_of_event(event, *row, all);
@@ -148,11 +187,13 @@ FactLines lines_of_events(const model::Incident& incident, const IncidentLogs& l
     }
     lines.push_back(std::move(line));
   }
+  for (auto& line : lines) mark_unobserved(spots, line);
   return lines;
 }
 
 FactLine line_of_problem(const alert::Problem& problem, const model::Incident& incident) {
   FactLine line{.fact = {.since = problem.since.value_or(incident.started_at),
+                         .is_start_unobserved = problem.is_start_unobserved,
                          .kind = problem.rule == incident.effect.rule ? FactKind::kImpact
                                                                       : FactKind::kProblem,
                          .severity = problem.severity,
@@ -175,6 +216,7 @@ FactLines split_by_outages(const FactLine& line, const model::Outages& outages) 
     if (since >= line.last() || until.value_or(WallTime::max()) <= line.fact.since) return;
     auto& part = parts.emplace_back(line);
     part.fact.since = std::max(since, line.fact.since);
+    if (parts.size() > 1) part.fact.is_start_unobserved = false;
     if (!until || *until + kNoticedWithin < line.last()) part.is_end_unobserved = false;
     if (until && *until < line.last()) part.end_at(until);
   };
@@ -204,6 +246,7 @@ FactLines lines_of_problems(const model::Incident& incident,
                                                 effect.rule.empty() ? began : effect.since));
     saved.summary = incident.title;
     saved.until = effect.until;
+    saved.is_start_unobserved = effect.is_start_unobserved;
     saved.is_end_unobserved = incident.is_end_unobserved;
   }
   // Of several alerts about one problem, that of the headline says most.
@@ -300,6 +343,8 @@ void add_source(FactLines& known, FactLines source) {
       auto& fact = other.fact;
       fact.kind = std::min(fact.kind, line.fact.kind);
       fact.severity = std::max(fact.severity, line.fact.severity);
+      if (std::chrono::abs(fact.since - line.fact.since) <= kNoticedWithin)
+        fact.is_start_unobserved |= line.fact.is_start_unobserved;
       // The event that ends it may be that of the monitor's restart, or of a later problem.
       const bool ends_too_late = line.is_end_unobserved && other.last() >= line.last();
       if (ends_too_late || (fact.end == FactEnd::kUnknown && line.fact.until)) {
@@ -375,15 +420,17 @@ std::vector<IncidentFact> fold_repetitions(const FactLines& lines) {
   std::vector<IncidentFact> facts;
   for (const auto& line : lines) {
     const auto is_same = [&line](const FactLine& other) { return other.has_topic_of(line); };
-    const auto count = std::ranges::count_if(lines, is_same);
-    if (count < kRepeated) {
+    if (std::ranges::count_if(lines, is_same) < kRepeated) {
       facts.push_back(fact_of(line, text_of(line)));
       continue;
     }
     if (&line != &*std::ranges::find_if(lines, is_same)) continue;
     auto all = line;
+    int count = 0;
     for (const auto& other : lines) {
-      if (is_same(other)) all.extend_to(other);
+      if (!is_same(other)) continue;
+      all.extend_to(other);
+      count += other.count;
     }
     auto text = line.topic.kind == kinds::kElections
                     ? fmt::format("The leader changed {} times.", count)
@@ -393,10 +440,10 @@ std::vector<IncidentFact> fold_repetitions(const FactLines& lines) {
   return facts;
 }
 
-void add_handling(const model::Incident& incident, const std::vector<store::Attempt>& attempts,
+void add_handling(const model::Incident& incident, const IncidentLogs& logs,
                   std::vector<IncidentFact>& facts) {
   using Entry = TimelineEntry::Kind;
-  for (auto& entry : handling_of(incident, attempts)) {
+  for (auto& entry : handling_of(incident, logs)) {
     facts.push_back({.since = entry.at,
                      .kind = entry.kind == Entry::kNotification ? FactKind::kNotification
                              : entry.kind == Entry::kNote       ? FactKind::kNote
@@ -432,8 +479,9 @@ std::vector<IncidentFact> facts_of(const model::Incident& incident, const Incide
     });
     return lines;
   };
+  const auto blind_spots = blind_spots_in(logs);
   // Events have the exact times of a member and of an election, and alerts say more about the rest.
-  auto events = within(kFactsBefore, lines_of_events(incident, logs));
+  auto events = within(kFactsBefore, lines_of_events(incident, logs, blind_spots));
   const auto others = std::ranges::stable_partition(events, [](const FactLine& line) {
     return line.topic.kind == kinds::kMemberDown || line.topic.kind == kinds::kElections;
   });
@@ -444,9 +492,10 @@ std::vector<IncidentFact> facts_of(const model::Incident& incident, const Incide
   add_source(lines, FactLines(others.begin(), others.end()));
   add_source(lines, within({}, lines_of_causes(incident, records.causes)));
   lines = without_consequences(std::move(lines));
+  std::ranges::move(within({}, lines_of_blind_spots(blind_spots)), std::back_inserter(lines));
   std::ranges::stable_sort(lines, {}, [](const FactLine& line) { return line.fact.since; });
   auto facts = fold_repetitions(lines);
-  add_handling(incident, logs.attempts, facts);
+  add_handling(incident, logs, facts);
   std::ranges::stable_sort(facts, {}, &IncidentFact::since);
   return facts;
 }

@@ -38,8 +38,9 @@ struct IncidentFact {
 
   WallTime since{};
   End end = End::kNone;
-  std::optional<WallTime> until{};  ///< set if `end` is kEnded
-  bool is_to_the_minute = false;    ///< the seconds of its times are not known
+  std::optional<WallTime> until{};   ///< set if `end` is kEnded
+  bool is_to_the_minute = false;     ///< the seconds of its times are not known
+  bool is_start_unobserved = false;  ///< it began at `since` or earlier
   Kind kind = Kind::kEvent;
   model::Severity severity = model::Severity::kInfo;
   std::string text{};

@@ -4,6 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "insight/recorded_problems.hpp"
+
 namespace etcdmon::insight {
 namespace {
 
@@ -58,8 +60,10 @@ class Story {
       else if (fact.end != IncidentFact::End::kNone)
         end = fmt::format("..{}", name_of(fact.end));
       lines.push_back(fmt::format("{}{}{} {}: {}", (fact.since - kFirstSign) / 1s, end,
-                                  fact.is_to_the_minute ? " roughly" : "", name_of(fact.kind),
-                                  fact.text));
+                                  fact.is_to_the_minute      ? " roughly"
+                                  : fact.is_start_unobserved ? " or earlier"
+                                                             : "",
+                                  name_of(fact.kind), fact.text));
     }
     return lines;
   }
@@ -170,6 +174,29 @@ TEST(IncidentFacts, HaveNoEndIfTheMonitorWasNotRunningThen) {
   story.incident.outages = {.ended = {{kFirstSign + 1s, kFirstSign + 60s}}};
   EXPECT_THAT(story.lines(), ElementsAre("0..unknown problem: m3 did not respond.",
                                          "1..unknown impact: Quorum was lost."));
+}
+
+TEST(IncidentFacts, SayWhatTheMonitorHasNotSeen) {
+  Story story("QuorumLost");
+  story.event(0s, "member_down", "m3", "m3 is down.")
+      .event(61s, "member_up", "m3", "m3 is responding again.")
+      .event(61s, "member_down", "m1", "m1 is down.")
+      .event(90s, "member_up", "m1", "m1 is responding again.")
+      .alert(1s, 91s, "QuorumLost", "", "prod is down.");
+  story.logs.events.push_back(insight::to_log_entry(
+      alert::BlindSpot{kFirstSign + 20s, kFirstSign + 60s, kFirstSign + 65s}, "prod"));
+  EXPECT_THAT(story.lines(),
+              ElementsAre("0..unknown event: m3 did not respond.", "1..91 impact: Quorum was lost.",
+                          "20..60 event: The monitor was not running.",
+                          "61..90 or earlier event: m1 did not respond."));
+}
+
+TEST(IncidentFacts, CountEachLeaderChangeOfAnEvent) {
+  Story story("LeaderChanges");
+  story.alert(0s, 400s, "LeaderChanges", "", "The leader has changed 4 times.");
+  for (const auto at : {0s, 10s, 20s}) story.event(at, "leader_changed", "m1", "m1 leads.");
+  story.logs.events.back().detail = R"({"count":3})";
+  EXPECT_THAT(story.lines(), ElementsAre("0..20 impact: The leader changed 5 times."));
 }
 
 TEST(IncidentFacts, OfADeletionAndARepairHaveNoBookkeeping) {

@@ -3,6 +3,7 @@
 
 #include "insight/incident/timeline.hpp"
 #include "insight/incident/times.hpp"
+#include "store/alert_history.hpp"
 
 namespace etcdmon::insight {
 namespace {
@@ -113,8 +114,55 @@ TEST(IncidentTimeline, HasTheTurningPointsInTheOrderOfTime) {
       ElementsAre("-600 event m2 is down.", "-1 event m3 is down.", "0 impact Quorum is lost.",
                   "15 notification slack and pagerduty notified",
                   "17 notification teams could not be notified: HTTP 404", "180 alert Orders wait.",
-                  "240 acknowledgement annon it", "1200 recovery Writes work again.",
-                  "1800 end The incident ended.", "7200 note bennew disk"));
+                  "240 acknowledgement annon it", "1200 notification slack notified again",
+                  "1200 recovery Writes work again.", "1800 end The incident ended.",
+                  "7200 note bennew disk"));
+}
+
+TEST(IncidentTimeline, HasEachMessageThatWasDelivered) {
+  using enum model::NotificationKind;
+  auto incident = quorum_lost();
+  incident.ended_at = kOutageBegan + 4h;
+  IncidentLogs logs;
+  const store::AlertHistory history([&logs](store::EventLogEntry event, store::Change* /*with*/) {
+    if (event.type == "notification_delivered") logs.messages.push_back(std::move(event));
+  });
+  const auto send = [&](Duration after, const char* channel, model::NotificationKind kind,
+                        std::vector<model::NotifiedAlert> alerts,
+                        const char* outcome = "delivered") {
+    model::Notification message;
+    message.kind = kind;
+    message.alerts = std::move(alerts);
+    store::Settlement settlement;
+    history.record(message,
+                   {.channel = channel,
+                    .message_id = std::to_string(after.count()),
+                    .at = kOutageBegan + after,
+                    .outcome = outcome,
+                    .why = "HTTP 500"},
+                   settlement);
+    logs.attempts.push_back(*settlement.attempt);
+  };
+  const model::NotifiedAlert down{.rule = "MemberUnreachable", .subject = "m1"};
+  model::NotifiedAlert outage{.rule = "QuorumLost", .impact = model::Impact::kWritesFail};
+  send(1s, "slack", kNew, {down});
+  send(20s, "slack", kChanged, {down, outage}, "retry");
+  send(21s, "slack", kChanged, {down, outage});
+  send(22s, "pager", kNew, {outage});
+  send(23s, "teams", kNew, {outage}, "rejected");
+  for (const auto after : {1h, 2h, 3h}) send(after, "slack", kRepeat, {down, outage});
+  send(210min, "teams", kRepeat, {outage});
+  outage.resolved = true;
+  send(4h, "slack", kResolved, {outage});
+  send(4h + 12min, "slack", kNew, {down});
+  auto lines = lines_of(incident, logs);
+  std::erase_if(lines, [](const auto& line) { return line.find("notification") == line.npos; });
+  EXPECT_THAT(lines, ElementsAre("1 notification slack notified of MemberUnreachable on m1",
+                                 "21 notification slack and pager notified of QuorumLost",
+                                 "23 notification teams could not be notified: HTTP 500",
+                                 "3600 notification slack reminded of QuorumLost (3 times)",
+                                 "12600 notification teams reminded of QuorumLost",
+                                 "14400 notification slack notified that QuorumLost is resolved"));
 }
 
 TEST(IncidentTimeline, NamesTheRequestsThatFailed) {

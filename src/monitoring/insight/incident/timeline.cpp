@@ -12,7 +12,7 @@
 #include "alert/headline/headline.hpp"
 #include "alert/headline/problem.hpp"
 #include "base/units.hpp"
-#include "model/texts.hpp"
+#include "insight/incident/deliveries.hpp"
 
 namespace etcdmon::insight {
 
@@ -24,18 +24,16 @@ using EntryKind = TimelineEntry::Kind;
 
 // Of events with one type. A leader that changes every second must not hide everything else.
 constexpr std::size_t kMostAlike = 5;
-// Channels that are notified within this time are one entry.
-constexpr std::chrono::minutes kNotifiedTogether{1};
 
 constexpr auto kEventTypes = std::to_array<std::string_view>({
-    "alarm_cleared",    "alarm_raised",     "auth_required",     "benchmark_ended",
-    "clock_stepped",    "cluster_restored", "defrag_ended",      "defrag_started",
-    "leader_changed",   "leader_lost",      "maintenance_ended", "maintenance_started",
-    "member_added",     "member_down",      "member_promoted",   "member_removed",
-    "member_restarted", "member_up",        "repair_ended",      "repair_step",
-    "version_changed",  "cause_found",      "cause_ended",       "writes_rose",
-    "writes_fell",      "keys_deleted",     "reads_rose",        "reads_fell",
-    "leases_expired",
+    "alarm_cleared",    "alarm_raised",       "auth_required",     "benchmark_ended",
+    "clock_stepped",    "cluster_restored",   "defrag_ended",      "defrag_started",
+    "leader_changed",   "leader_lost",        "maintenance_ended", "maintenance_started",
+    "member_added",     "member_down",        "member_promoted",   "member_removed",
+    "member_restarted", "member_up",          "repair_ended",      "repair_step",
+    "version_changed",  "cause_found",        "cause_ended",       "writes_rose",
+    "writes_fell",      "keys_deleted",       "reads_rose",        "reads_fell",
+    "leases_expired",   "monitoring_resumed",
 });
 
 // In the order of model::Impact.
@@ -104,30 +102,8 @@ class Timeline {
     }
   }
 
-  void add_notifications(const std::vector<store::Attempt>& attempts) {
-    const auto notices = first_notices(incident_, attempts);
-    for (std::size_t i = 0; i < notices.size();) {
-      const auto at = notices[i].at;
-      std::vector<std::string> together;
-      for (; i < notices.size() && notices[i].at - at <= kNotifiedTogether; ++i)
-        together.push_back(notices[i].channel);
-      add({.at = at,
-           .kind = EntryKind::kNotification,
-           .text = fmt::format("{} notified", model::join_names(together))});
-    }
-    std::map<std::string_view, const store::Attempt*> failed;
-    for (const auto& attempt : attempts) {
-      const bool was_notified =
-          std::ranges::count(notices, attempt.channel, &FirstNotice::channel) > 0;
-      if (was_notified || attempt.at < incident_.started_at) continue;
-      auto& first = failed[attempt.channel];
-      if (first == nullptr || attempt.at < first->at) first = &attempt;
-    }
-    for (const auto& [channel, attempt] : failed)
-      add({.at = attempt->at,
-           .kind = EntryKind::kNotification,
-           .severity = model::Severity::kWarning,
-           .text = fmt::format("{} could not be notified: {}", channel, attempt->why)});
+  void add_notifications(const IncidentLogs& logs) {
+    std::ranges::move(deliveries_of(incident_, logs), std::back_inserter(entries_));
   }
 
   void add_notes() {
@@ -189,16 +165,15 @@ std::vector<TimelineEntry> make_timeline(const Incident& incident, const Inciden
   timeline.add_events(logs.events, /*of_other_incident=*/false);
   timeline.add_events(logs.events_of_others, /*of_other_incident=*/true);
   timeline.add_alerts(logs.transitions);
-  timeline.add_notifications(logs.attempts);
+  timeline.add_notifications(logs);
   timeline.add_notes();
   timeline.add_ends();
   return timeline.take();
 }
 
-std::vector<TimelineEntry> handling_of(const Incident& incident,
-                                       const std::vector<store::Attempt>& attempts) {
+std::vector<TimelineEntry> handling_of(const Incident& incident, const IncidentLogs& logs) {
   Timeline timeline(incident);
-  timeline.add_notifications(attempts);
+  timeline.add_notifications(logs);
   timeline.add_notes();
   return timeline.take();
 }

@@ -45,6 +45,8 @@ struct IncidentLogs {
   std::vector<model::AlertEvent> transitions;            ///< of its alerts
   std::vector<store::Attempt> attempts;                  ///< to notify of its alerts
   std::vector<store::EventLogEntry> events_of_others{};  ///< see Neighbours
+  /// The events `notification_delivered`, which say what the messages of `attempts` were about.
+  std::vector<store::EventLogEntry> messages{};
 };
 /// The types of events in a timeline.
 std::vector<std::string> timeline_events();
@@ -53,8 +55,7 @@ std::vector<std::string> timeline_events();
 std::vector<TimelineEntry> make_timeline(const model::Incident& incident, const IncidentLogs& logs);
 
 /// Only the notifications, acknowledgements and notes.
-std::vector<TimelineEntry> handling_of(const model::Incident& incident,
-                                       const std::vector<store::Attempt>& attempts);
+std::vector<TimelineEntry> handling_of(const model::Incident& incident, const IncidentLogs& logs);
 
 /// Channels in the order in which they were first notified.
 struct FirstNotice {

@@ -153,7 +153,7 @@ BudgetStatus latency_budget(const ServiceLevel& level, const ObjectiveSettings& 
                       .target_percent = target,
                       .actual_percent = counts.fast_percent()};
   if (counts.reads >= kLeastReadsOfPeriod)
-    status.budget = static_cast<double>(counts.reads) * allowed(target);
+    status.budget = counts.reads_expected_in(objective.period) * allowed(target);
   status.used = static_cast<double>(counts.slow);
   for (std::size_t i = 0; i < kBurnWindows.size(); ++i) {
     const seconds window = kBurnWindows.at(i).longer;

@@ -24,6 +24,11 @@ constexpr auto kLongestGap = 5s;
 // An alert that has not fired by then will not report the outage.
 constexpr std::size_t kWaitForAlert = 60;
 
+// The counts are saved more often than this, so a later mark is that of another monitor.
+constexpr auto kLongestUnsaved = 6min;
+constexpr LevelCounts kWithoutQuorum{.bad = 1};
+constexpr LevelCounts kReadOnly{.good = 1, .read_only = 1};
+
 constexpr std::array kCounts = {&LevelCounts::good,           &LevelCounts::bad,
                                 &LevelCounts::reads,          &LevelCounts::slow,
                                 &LevelCounts::unreported_bad, &LevelCounts::unreported_slow,
@@ -100,6 +105,11 @@ std::optional<double> LevelCounts::writes_percent() const {
   return 100 * static_cast<double>(good - read_only) / static_cast<double>(good + bad);
 }
 
+double LevelCounts::reads_expected_in(std::chrono::duration<double> period) const {
+  const auto known = static_cast<double>(good + bad);
+  return static_cast<double>(reads) * (known > 0 ? std::max(1.0, period.count() / known) : 1.0);
+}
+
 std::optional<double> LevelCounts::fast_percent() const {
   if (reads <= 0) return std::nullopt;
   return 100 * static_cast<double>(reads - slow) / static_cast<double>(reads);
@@ -148,6 +158,10 @@ void ServiceLevel::add(const model::ClusterView& view, std::chrono::milliseconds
   const auto previous = std::exchange(last_, now);
   const bool is_reported = is_explained(view);
   add_reads(view, slow_after, is_reported);
+  const auto has_quorum = quorum_in(view);
+  const bool is_read_only = has_quorum == true && has_alarm(view.assessment);
+  outage_second_ = has_quorum == false ? kWithoutQuorum : is_read_only ? kReadOnly : LevelCounts();
+  counted_until_ = second_of(now.wall);
   if (!previous) return;
   const auto elapsed = now.steady - previous->steady;
   const auto counted = second_of(previous->wall);
@@ -158,9 +172,7 @@ void ServiceLevel::add(const model::ClusterView& view, std::chrono::milliseconds
     outage_.reset();
     return;
   }
-  const auto has_quorum = quorum_in(view);
   if (has_quorum == false) correct_good_seconds(view, counted);
-  const bool is_read_only = has_quorum == true && has_alarm(view.assessment);
   for (auto at = counted; at < counted + seconds; at += 1s) {
     add_second(at, has_quorum, is_reported);
     if (!is_read_only) continue;
@@ -232,9 +244,20 @@ LevelCounts ServiceLevel::counts(WallTime from, WallTime to, WallTime now) const
   return days_.sum(from, to);
 }
 
+void ServiceLevel::continue_outage(WallTime running_until) {
+  if (!is_in_outage()) return;
+  const auto end = std::min<WallTime>(second_of(running_until), counted_until_ + kLongestUnsaved);
+  for (auto at = counted_until_; at < end; at += 1s) record(at, outage_second_);
+  outage_second_ = {};
+}
+
 std::string ServiceLevel::to_json() const {
-  return json{{"minutes", to_rows(minutes_)}, {"hours", to_rows(hours_)}, {"days", to_rows(days_)}}
-      .dump();
+  json saved{{"minutes", to_rows(minutes_)}, {"hours", to_rows(hours_)}, {"days", to_rows(days_)}};
+  if (is_in_outage()) {
+    saved["outage"] = {{"counted_until", counted_until_.time_since_epoch() / 1s},
+                       {"has_quorum", outage_second_ == kReadOnly}};
+  }
+  return saved.dump();
 }
 
 Result<ServiceLevel> ServiceLevel::parse(std::string_view saved) {
@@ -244,6 +267,10 @@ Result<ServiceLevel> ServiceLevel::parse(std::string_view saved) {
     level.minutes_.restore(parse_rows(parsed.at("minutes")));
     level.hours_.restore(parse_rows(parsed.at("hours")));
     level.days_.restore(parse_rows(parsed.at("days")));
+    if (const auto outage = parsed.find("outage"); outage != parsed.end()) {
+      level.counted_until_ = WallTime(outage->at("counted_until").get<std::int64_t>() * 1s);
+      level.outage_second_ = outage->at("has_quorum").get<bool>() ? kReadOnly : kWithoutQuorum;
+    }
     return level;
   } catch (const json::exception& error) {
     return Error{ErrorCode::kDataLoss,

@@ -32,6 +32,8 @@ struct LevelCounts {
   /// Of the seconds that are known; nullopt: none is.
   std::optional<double> quorum_percent() const;
   std::optional<double> writes_percent() const;
+  /// The number of reads in a period, at the rate of the known seconds.
+  double reads_expected_in(std::chrono::duration<double> period) const;
   /// Of the reads; nullopt: there were none.
   std::optional<double> fast_percent() const;
 
@@ -84,6 +86,11 @@ class ServiceLevel {
   LevelCounts counts(WallTime from, WallTime to, WallTime now) const;
   const TimeSlots& days() const { return days_; }
 
+  /// In the last view, the cluster did not accept writes. Save it whenever this changes.
+  bool is_in_outage() const { return outage_second_.without_writes() > 0; }
+  /// After parse(): an outage that was saved has lasted until the monitor stopped or crashed.
+  void continue_outage(WallTime running_until);
+
   std::string to_json() const;
   /// Errors: kDataLoss.
   static Result<ServiceLevel> parse(std::string_view saved);
@@ -110,6 +117,8 @@ class ServiceLevel {
   std::optional<Now> last_;             ///< time of the last view
   std::optional<WallTime> good_since_;  ///< start of the present seconds with quorum
   std::optional<Outage> outage_;
+  LevelCounts outage_second_{};  ///< what a second of the present outage counts as
+  WallTime counted_until_{};
   std::map<MemberId, SteadyTime> reads_;  ///< when the last counted read of each member was sent
 };
 

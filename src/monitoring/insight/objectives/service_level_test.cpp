@@ -227,6 +227,24 @@ TEST_F(Level, SlowReadsUseUpTheirBudget) {
   EXPECT_EQ(latency_budget(level_, objective_, now_.wall).actual_percent, 75);
 }
 
+TEST_F(Level, AFewSlowReadsInTheFirstMinutesDoNotSpendTheBudgetOfThePeriod) {
+  for (int i = 0; i < 120; ++i) read(i < 8 ? 300ms : 10ms);
+  EXPECT_GT(latency_budget(level_, objective_, now_.wall).left_percent(), 99.9);
+}
+
+TEST_F(Level, AnOutageLastsUntilTheMonitorCrashed) {
+  run(60s, true);
+  EXPECT_FALSE(level_.is_in_outage());
+  run(1s, false);
+  ASSERT_TRUE(level_.is_in_outage());
+  level_ = ServiceLevel::parse(level_.to_json()).value();
+  advance(20s);
+  level_.continue_outage(now_.wall);
+  EXPECT_EQ(all().without_writes(), 21);
+  level_.continue_outage(now_.wall + 1min);
+  EXPECT_EQ(all().without_writes(), 21);
+}
+
 TEST_F(Level, IsShownWithUnitsAndUnknownTime) {
   now_.wall = WallTime(20'000 * 24h) + 1h;
   run(601s, true);

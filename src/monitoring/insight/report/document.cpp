@@ -111,7 +111,7 @@ Section incidents_section(const Report& report) {
     const bool is_critical = incident.severity == model::Severity::kCritical;
     section.rows.push_back(
         {text(minute_text(incident.started)),
-         text(incident.title,
+         text(incident.headline.empty() ? incident.title : incident.headline,
               fmt::format("{} · {} alert{} · {} · {}", incident.cluster, incident.alerts,
                           incident.alerts == 1 ? "" : "s", incident.id,
                           incident.cause.empty() ? "No cause was diagnosed." : incident.cause)),
@@ -246,9 +246,26 @@ std::string objectives_summary(const Report& report) {
   return unknown == 0 ? "All objectives were met." : "All objectives with enough data were met.";
 }
 
+// Of the cluster with the longest ones. Empty: there were none.
+std::string outages_summary(const Report& report) {
+  const auto had_outage = [](const ClusterReport& cluster) {
+    return cluster.without_writes >= std::chrono::seconds(1);
+  };
+  const auto others = std::ranges::count_if(report.clusters, had_outage) - 1;
+  if (others < 0) return {};
+  const auto& worst =
+      *std::ranges::max_element(report.clusters, {}, &ClusterReport::without_writes);
+  auto summary =
+      fmt::format("Applications could not write to {} for {}{}. ", worst.name,
+                  worst.has_blind_spot ? "at least " : "", exact_duration(worst.without_writes));
+  if (others > 0)
+    summary += fmt::format("{} other cluster{} had outages too. ", others, others == 1 ? "" : "s");
+  return summary;
+}
+
 std::string summary_of(const Report& report) {
   const auto count = report.incidents.size() + report.more_incidents;
-  auto summary = objectives_summary(report);
+  auto summary = outages_summary(report) + objectives_summary(report);
   summary += count == 0   ? " There were no incidents."
              : count == 1 ? " There was one incident."
                           : fmt::format(" There were {} incidents.", count);

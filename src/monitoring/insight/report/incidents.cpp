@@ -1,11 +1,13 @@
 // Incidents of a period, with the times until they were detected, acknowledged and resolved.
 #include <algorithm>
 #include <functional>
+#include <span>
 #include <string>
 #include <vector>
 
 #include <fmt/format.h>
 
+#include "alert/headline/incident_summary.hpp"
 #include "insight/incident/times.hpp"
 #include "insight/report/parts.hpp"
 #include "model/texts.hpp"
@@ -31,9 +33,21 @@ std::string cause_in_report(const model::Incident& incident) {
                      cause.text);
 }
 
+std::string headline_in_report(const model::Incident& incident,
+                               std::span<const model::Incident* const> failing) {
+  // The title of a problem that applications do not notice has its subject and its figures.
+  if (!incident.ended_at || incident.effect.level == model::Impact::kNone) return {};
+  const auto headline = alert::summary_of(incident, nullptr, nullptr, failing).headline;
+  return fmt::format("{} {}", headline.text, headline.impact);
+}
+
 }  // namespace
 
 std::vector<IncidentReport> report_incidents(const ReportFacts& facts) {
+  std::vector<const model::Incident*> failing;
+  for (const auto& incident : facts.incidents) {
+    if (incident.effect.level >= model::Impact::kSomeFail) failing.push_back(&incident);
+  }
   std::vector<IncidentReport> reports;
   for (const auto& incident : facts.incidents) {
     if (!is_reported(incident, facts)) continue;
@@ -47,7 +61,8 @@ std::vector<IncidentReport> report_incidents(const ReportFacts& facts) {
                        .acknowledged = times.acknowledged,
                        .resolved = times.resolved,
                        .alerts = incident.alerts.size(),
-                       .cause = cause_in_report(incident)});
+                       .cause = cause_in_report(incident),
+                       .headline = headline_in_report(incident, failing)});
   }
   std::ranges::sort(reports, std::greater(), &IncidentReport::started);
   return reports;

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/units.hpp"
+#include "insight/incident/times.hpp"
 #include "insight/report/parts.hpp"
 
 namespace etcdmon::insight {
@@ -72,8 +73,15 @@ ObjectiveResult latency_of(const ReportFacts::Cluster& cluster, const LevelCount
     result.evidence =
         fmt::format("{} of {} reads took longer", human_number(static_cast<double>(counts.slow)),
                     human_number(static_cast<double>(counts.reads)));
-    if (counts.reads >= kLeastJudgedReads)
-      result.is_met = *result.actual_percent >= objective.fast_reads;
+    // As for the availability, the reads that were not measured may have been fast.
+    const auto period = facts.to - facts.from;
+    const auto allowed = counts.reads_expected_in(period) * (1 - objective.fast_reads / 100);
+    if (counts.reads < kLeastJudgedReads) return result;
+    if (static_cast<double>(counts.slow) > allowed)
+      result.is_met = false;
+    else if (std::chrono::seconds(counts.good + counts.bad) >= period / 2)
+      result.is_met =
+          *result.actual_percent >= objective.fast_reads ? std::optional(true) : std::nullopt;
   }
   return result;
 }
@@ -93,12 +101,29 @@ std::vector<BackupReport> report_backups(const ReportFacts& facts) {
   return backups;
 }
 
+// The outages of two incidents may overlap.
+void add_outages(const ReportFacts& facts, ClusterReport& report) {
+  model::Outages all;
+  for (const auto& incident : facts.incidents) {
+    if (incident.cluster != report.name || !times_of(incident, facts.now).without_writes) continue;
+    auto outages = incident.outages->ended;
+    if (const auto since = incident.outages->ongoing_since) outages.push_back({*since, facts.now});
+    for (const auto& [since, until] : outages) {
+      if (until <= facts.from || since >= facts.to) continue;
+      all.add({std::max(since, facts.from), std::min(until, facts.to)});
+      report.has_blind_spot |= incident.has_blind_spot();
+    }
+  }
+  report.without_writes = all.total(facts.now);
+}
+
 std::vector<ClusterReport> report_clusters(const ReportFacts& facts) {
   std::vector<ClusterReport> clusters;
   for (const auto& cluster : facts.clusters) {
     auto& report = clusters.emplace_back();
     report.name = cluster.name;
     report.state = state_of(cluster);
+    add_outages(facts, report);
     if (cluster.level == nullptr) continue;
     const auto counts = cluster.level->counts(facts.from, facts.to, facts.now);
     report.objectives = {availability_of(cluster, counts, facts),

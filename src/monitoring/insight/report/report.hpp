@@ -73,6 +73,8 @@ struct ClusterReport {
   std::string name;
   std::string state;  ///< "healthy", "unhealthy", "unknown": now
   std::vector<ObjectiveResult> objectives;
+  Duration without_writes{0};   ///< the outages of its incidents in the period
+  bool has_blind_spot = false;  ///< so that is a lower bound
 };
 
 /// Its times are those of IncidentTimes.
@@ -87,6 +89,9 @@ struct IncidentReport {
   std::optional<Duration> resolved;
   std::size_t alerts = 0;
   std::string cause{};  ///< "Most likely cause: The disk of m1 is slow."; empty: none was diagnosed
+  /// As in the list of incidents: "Quorum was lost. Applications could not write for 74 s." Empty
+  /// if it is open, or if only its title says what happened.
+  std::string headline{};
 };
 
 /// A rule whose alerts were frequent.

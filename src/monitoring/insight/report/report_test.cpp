@@ -32,15 +32,16 @@ TEST_F(ReportOfAMonth, ComparesObjectivesWithWhatWasMeasured) {
   EXPECT_EQ(availability.is_met, std::nullopt);
   EXPECT_EQ(availability.evidence, "unavailable for 1 s of 33 min; 30 days not measured");
   const auto& latency = clusters[0].objectives[1];
-  EXPECT_EQ(latency.is_met, false);
+  EXPECT_EQ(latency.is_met, std::nullopt);
   EXPECT_EQ(latency.actual_percent, 98);
   EXPECT_EQ(clusters[1].objectives[0].evidence, "not measured");
 }
 
-TEST_F(ReportOfAMonth, JudgesAvailabilityByTheBudgetOfThePeriod) {
+TEST_F(ReportOfAMonth, JudgesObjectivesByTheBudgetOfThePeriod) {
   sample_.facts().from = test::kEnd - 480h;
   sample_.facts().to = sample_.facts().from + 40min;
   EXPECT_EQ(report().clusters[0].objectives[0].is_met, true);
+  EXPECT_EQ(report().clusters[0].objectives[1].is_met, false);
   sample_.facts().clusters[0].objective.availability = 99.99;
   EXPECT_EQ(report().clusters[0].objectives[0].is_met, false);
 }
@@ -157,15 +158,38 @@ TEST_F(ReportOfAMonth, NamesTheFullestMember) {
 
 TEST_F(ReportOfAMonth, IsSummarisedInOneLine) {
   EXPECT_EQ(to_document(report()).summary,
-            "One objective was missed: read latency of prod. There were 2 incidents. 1 is still "
-            "open. 4 items need attention.");
+            "There is not enough data to evaluate the objectives. There were 2 incidents. 1 is "
+            "still open. 4 items need attention.");
+  sample_.facts().from = test::kEnd - 480h;
+  sample_.facts().to = sample_.facts().from + 40min;
+  EXPECT_THAT(to_document(report()).summary,
+              testing::StartsWith("One objective was missed: read latency of prod."));
+}
+
+TEST_F(ReportOfAMonth, BeginsWithTheOutagesOfItsIncidents) {
+  auto& incident = sample_.facts().incidents.front();
+  const auto since = incident.started_at;
+  incident.effect = {.level = model::Impact::kWritesFail,
+                     .rule = "QuorumLost",
+                     .since = since,
+                     .until = since + 74s};
+  incident.outages->add({since, since + 74s});
+  EXPECT_THAT(to_document(report()).summary,
+              testing::StartsWith("Applications could not write to prod for 1 min 14 s. "));
+  incident.is_end_unobserved = true;
+  const auto markdown = report_markdown(report());
+  EXPECT_THAT(markdown, HasSubstr("could not write to prod for at least 1 min 14 s. "));
+  EXPECT_THAT(markdown,
+              HasSubstr("Quorum was lost. Applications could not write for at least 1 min 14 s."));
 }
 
 TEST_F(ReportOfAMonth, NamesThePeriodOfTheErrorBudget) {
   const auto section = to_document(report()).sections.front();
   EXPECT_EQ(section.rows[0][3].text, "99 %") << "a second was used";
   EXPECT_EQ(section.rows[0][3].detail, "for 30 days");
-  EXPECT_EQ(section.rows[1][3].text, "none");
+  EXPECT_EQ(section.rows[1][3].text, "99 %") << "40 reads were slow";
+  sample_.facts().clusters[0].objective.fast_reads = 99.999;
+  EXPECT_EQ(to_document(report()).sections.front().rows[1][3].text, "none");
 }
 
 TEST_F(ReportOfAMonth, TextOfUsersStaysText) {

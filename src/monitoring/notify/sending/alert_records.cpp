@@ -236,6 +236,7 @@ struct AlertingFormat {
     store::presence_field(effect.member_state, field);
     field.sparse("threshold", effect.threshold);
     field.sparse("until", effect.until, kUnixNanos);
+    field.sparse("is_start_unobserved", effect.is_start_unobserved);
   }
 
   static void fields(model::Outages& outages, auto& field) {

@@ -247,6 +247,7 @@ ClusterMonitor::Listener Daemon::make_listener(const std::string& cluster) {
   };
   listener.on_step = [this, cluster](const evaluation::Events& events,
                                      const alert::EngineState& state) {
+    if (events.blind_spot) history_->record(insight::to_log_entry(*events.blind_spot, cluster));
     if (console_)
       console_->print(cluster, events.alerts, events.incidents, state, SystemClock{}.now());
   };

@@ -13,6 +13,7 @@
 #include "async/when_all.hpp"
 #include "base/version.hpp"
 #include "collect/scrape/page_reader.hpp"
+#include "insight/saved_problems.hpp"
 #include "store/known_clusters.hpp"
 #include "store/leader_changes.hpp"
 #include "store/recorded_causes.hpp"
@@ -129,14 +130,19 @@ Result<void> MonitoredClusters::add_new(OptionsByName options) {
   ETCDMON_TRY(auto leader_changes, store::load_leader_changes(state_.store()));
   ETCDMON_TRY(auto known_clusters, store::load_known_clusters(state_.store()));
   ETCDMON_TRY(auto causes, store::load_open_causes(state_.store()));
+  ETCDMON_TRY(auto problems, insight::load_problems(state_.store()));
   for (auto& [name, added] : options) {
     const auto& known = known_clusters[name];
     const bool is_known = !known.members.empty() && known.is_of(added.collect.endpoints);
     added.collect.known = known;
     auto& cluster = *clusters_.emplace_back(std::make_unique<ClusterMonitor>(
         executor_, resolver_, schedule_, std::move(added), logger_));
-    if (auto restored = notifications_.load_alerts(name); !restored.alerts.empty())
-      cluster.restore_alerts(std::move(restored));
+    auto restored = notifications_.load_alerts(name);
+    // A reload adds only clusters that the last run of the monitor may not have watched.
+    const bool was_watched = !runs_ && (is_known || !restored.alerts.empty());
+    if (!restored.alerts.empty()) cluster.restore_alerts(std::move(restored));
+    cluster.restore_problems(std::move(problems[name]),
+                             was_watched ? notifications_.last_run_until() : std::nullopt);
     if (is_known) cluster.report_changes_since(known);
     if (const auto saved = leader_changes.find(name); saved != leader_changes.end())
       cluster.restore_leader_changes(std::move(saved->second));
@@ -195,6 +201,11 @@ void MonitoredClusters::start(ClusterMonitor& cluster) {
   };
   listener.save_causes = [this, name = cluster.name()](const auto& causes) {
     state_.writer().add(store::save_open_causes(name, causes));
+  };
+  listener.save_problems = [this, name = cluster.name()](const alert::SavedProblems& problems) {
+    state_.writer().add(insight::save_problems(name, problems));
+    // After a crash, these problems are known to have lasted until this mark.
+    state_.writer().mark_running();
   };
   cluster.start(std::move(listener));
 }

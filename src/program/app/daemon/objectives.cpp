@@ -45,6 +45,7 @@ Result<void> Objectives::reload() {
     if (saved == records.end()) continue;
     auto level = insight::ServiceLevel::parse(saved->body);
     if (level) {
+      level->continue_outage(parts_.notifications.last_run_until().value_or(WallTime()));
       cluster->second.level = *std::move(level);
     } else {
       parts_.logger.error("cannot load the saved service level; starting from scratch",
@@ -108,6 +109,7 @@ void Objectives::add(const model::ClusterView& view) {
   if (found == clusters_.end()) return;
   auto& [name, cluster] = *found;
   const auto& settings = cluster.settings;
+  const bool was_in_outage = cluster.level.is_in_outage();
   cluster.level.add(view, settings.read_latency);
   const auto now = view.assessment.at;
   if (now.steady - cluster.evaluated >= kEvaluateEvery) {
@@ -117,7 +119,8 @@ void Objectives::add(const model::ClusterView& view) {
         insight::find_burning_budgets(name, cluster.level, settings, now.wall));
   }
   if (cluster.saved == SteadyTime{}) cluster.saved = now.steady;
-  if (now.steady - cluster.saved >= kSaveEvery) save(name, cluster, now.steady);
+  if (now.steady - cluster.saved >= kSaveEvery || cluster.level.is_in_outage() != was_in_outage)
+    save(name, cluster, now.steady);
 }
 
 void Objectives::save(const std::string& name, Cluster& cluster, SteadyTime now) {

@@ -14,8 +14,8 @@
 
 namespace etcdmon::app {
 
-/// Saves the counts in state.db every few minutes and at the end: after a crash, the time since
-/// then is unknown.
+/// Saves the counts in state.db every few minutes, when an outage begins or ends, and at the end.
+/// After a crash, the time since then is unknown, unless it was part of an outage.
 ///
 /// Threads:  the loop only.
 /// Lifetime: outlives the registry's last visit; the references outlive it.

@@ -48,12 +48,16 @@ class IncidentPage {
     line("{}: {}", story_.cluster, headline_text(story_.headline, now_));
     add_cause();
     out_ += prose("  Resolution: ", story_.ended_by, 4);
+    const auto* const earlier = story_.is_start_unobserved == true ? " or earlier" : "";
     if (const auto& ended = story_.ended_at) {
-      line("\nIncident {}, {} to {}.", story_.id, times_.stated(), times_.of(*ended));
+      // Its alerts resolve minutes after the problem has ended.
+      line("\nIncident {}, {}{} to {}{}.", story_.id, times_.stated(), earlier,
+           times_.of(story_.problem_ended_at.value_or(*ended)),
+           story_.is_end_unobserved == true ? " or later" : "");
       if (detail_ == Detail::kAll) add_times();
     } else {
       out_ += next_step_lines(story_.next, detail_);
-      line("\nIncident {}, since {}.", story_.id, times_.stated());
+      line("\nIncident {}, since {}{}.", story_.id, times_.stated(), earlier);
       add_handling();
     }
     add_timeline();
@@ -79,7 +83,10 @@ class IncidentPage {
       const auto& comment = acknowledgement.comment;
       line("{} is working on it{}", by, comment.empty() ? "." : fmt::format(": {}", comment));
     } else if (const auto notified = story_.notified_at) {
-      line("Not acknowledged. Notified at {}: {}.", times_.of(*notified), notified_channels());
+      const auto first = times_.of(*notified);
+      const auto last = times_.of(story_.last_notified_at.value_or(*notified));
+      line("Not acknowledged. Notified at {}{}: {}.", first,
+           last == first ? "" : ", last at " + last, notified_channels());
     } else {
       line("Not acknowledged.{}", story_.not_notified.empty() ? " No channel was notified." : "");
     }
@@ -141,6 +148,7 @@ class IncidentPage {
   std::string fact_period(const openapi::IncidentFact& fact) const {
     const bool is_rough = fact.is_to_the_minute.value_or(false);
     auto since = times_.of(fact.since.value_or(started_), is_rough);
+    if (fact.is_start_unobserved == true) since += " or earlier";
     if (fact.end == "ongoing") return since + " to now";
     if (fact.end == "unknown") return since + " to unknown";
     const auto until = fact.until ? times_.of(*fact.until, is_rough) : since;

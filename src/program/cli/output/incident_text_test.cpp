@@ -31,6 +31,21 @@ std::string printed(const json& story, Detail detail = Detail::kAll) {
   return incident_text(story, *parse_rfc3339("2026-12-22T00:58:12Z"), TimeZone::utc(), detail);
 }
 
+TEST(IncidentText, SaysWhatTheMonitorHasNotSeenAndWhenItLastNotified) {
+  auto story = open_incident();
+  story["acknowledgement"] = nullptr;
+  story["is_start_unobserved"] = story["facts"][0]["is_start_unobserved"] = true;
+  story["notified"] = json::array({"slack"});
+  story["notified_at"] = "2026-12-22T00:48:08Z";
+  story["last_notified_at"] = "2026-12-22T00:50:00Z";
+  for (const auto* const text : {"since 2026-12-22 00:48:07 UTC or earlier.", "23:36:20 or earlier",
+                                 "Notified at 00:48:08, last at 00:50:00: slack."})
+    EXPECT_NE(printed(story).find(text), std::string::npos) << text << printed(story);
+  story["problem_ended_at"] = "2026-12-22T00:53:00Z";
+  story["ended_at"] = "2026-12-22T00:56:00Z";
+  EXPECT_NE(printed(story).find("UTC or earlier to 00:53:00."), std::string::npos);
+}
+
 TEST(IncidentText, SaysWhatToDoWhileItIsOpen) {
   EXPECT_EQ(printed(open_incident()), R"(ledger: The database is full. It lasts.
   Possible cause: The disk was full.

@@ -120,7 +120,8 @@ std::string findings_text(const openapi::ClusterStatus& status, WallTime now) {
         finding.text, 4);
   }
   if (const auto& ended = status.ended; ended.at) {
-    out += prose(fmt::format("  Ended at {}: ", brief_time(*ended.at, now, TimeZone::local())),
+    out += prose(fmt::format("  Ended at {}{}: ", brief_time(*ended.at, now, TimeZone::local()),
+                             ended.is_end_unobserved == true ? " or later" : ""),
                  ended.text, 4);
   }
   return out;

@@ -86,6 +86,14 @@ std::optional<alert::Acknowledgement> acknowledgement_of(const Incident& inciden
   return newest;
 }
 
+std::vector<std::string> people_on(const Incident& incident) {
+  std::vector<std::string> people;
+  for (const auto& note : incident.notes) {
+    if (note.acknowledges && std::ranges::count(people, note.by) == 0) people.push_back(note.by);
+  }
+  return people;
+}
+
 std::string_view incident_of(const model::AlertPtr& alert) {
   return alert->incident;
 }
@@ -156,7 +164,12 @@ void write_incident(JsonWriter& out, const Incident& incident,
   rest::write_headline(out, summary.headline);
   rest::write_time(out, "problem_began_at", summary.problem_began_at);
   rest::write_time(out, "problem_ended_at", summary.problem_ended_at);
+  const auto& began = summary.problem_began_at;
+  const auto& ended = summary.problem_ended_at;
+  write_seconds(out, "problem_seconds",
+                began && ended ? std::optional<Duration>(*ended - *began) : std::nullopt);
   out.member("has_active_problem", summary.has_active_problem);
+  out.member("is_start_unobserved", summary.is_start_unobserved);
   out.member("is_end_unobserved", summary.is_end_unobserved);
   const auto times = insight::times_of(incident, now);
   rest::write_time(out, "began_at", times.began);
@@ -167,6 +180,7 @@ void write_incident(JsonWriter& out, const Incident& incident,
   write_seconds(out, "recovered_after_seconds", times.recovered);
   write_seconds(out, "resolved_after_seconds", times.resolved);
   write_acknowledgement(out, acknowledgement_of(incident, alerts, now));
+  out.member("acknowledged_by", people_on(incident));
   write_cause(out, incident);
   const auto unavailable = times.without_writes;
   out.member("unavailable_seconds",
@@ -180,6 +194,11 @@ void write_notified(JsonWriter& out, const Incident& incident,
   const auto first = notices.empty() ? std::nullopt : std::optional(notices.front().at);
   rest::write_time(out, "notified_at", first);
   write_seconds(out, "notified_after_seconds", insight::times_of(incident, now, first).notified);
+  std::optional<WallTime> last;
+  for (const auto& attempt : attempts) {
+    if (attempt.outcome == "delivered") last = std::max(last, std::optional(attempt.at));
+  }
+  rest::write_time(out, "last_notified_at", last);
   std::vector<std::string> channels;
   for (const auto& notice : notices) channels.push_back(notice.channel);
   out.member("notified", channels);
@@ -204,6 +223,7 @@ void write_facts(JsonWriter& out, const std::vector<insight::IncidentFact>& fact
     rest::write_time(out, "since", fact.since);
     rest::write_time(out, "until", fact.until);
     out.member("end", name_of(fact.end)).member("is_to_the_minute", fact.is_to_the_minute);
+    out.member("is_start_unobserved", fact.is_start_unobserved);
     out.member("kind", name_of(fact.kind)).member("severity", name_of(fact.severity));
     out.member("text", fact.text).member_or_null("by", fact.by).end_object();
   }

@@ -231,6 +231,13 @@ Task<Result<insight::IncidentLogs>> Incidents::read_logs(Incident incident) {
                           .limit = kMaxEventsRead};
   auto page = co_await sources_.log.events(std::move(query));
   logs.events = std::move(page.events);
+  store::EventQuery delivered{.clusters = {incident.cluster},
+                              .types = {"notification_delivered"},
+                              .from = std::chrono::floor<std::chrono::seconds>(incident.started_at),
+                              .to = end,
+                              .limit = kMaxEventsRead};
+  page = co_await sources_.log.events(std::move(delivered));
+  logs.messages = std::move(page.events);
   std::map<std::int64_t, store::Attempt, std::greater<>> attempts;  // newest first
   const auto shown = std::min(incident.alerts.size(), kMaxAlertsShown);
   for (std::size_t i = 0; i < shown; ++i) {

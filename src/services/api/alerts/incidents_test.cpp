@@ -285,6 +285,9 @@ TEST_F(IncidentsTest, AreNotAcknowledgedOnceAnotherOutageHasJoined) {
   EXPECT_EQ(acknowledgement()["by"], "ann");
   ASSERT_EQ(fire("QuorumLost", test::kNoon + 1min), id);
   EXPECT_EQ(acknowledgement(), nullptr);
+  ASSERT_EQ(ask("POST", "/api/v1/incidents/" + id + "/ack", R"({"by": "ben"})").status, 200);
+  EXPECT_EQ(json::parse(ask("GET", "/api/v1/incidents/" + id).body)["acknowledged_by"],
+            json::array({"ann", "ben"}));
 }
 
 TEST_F(IncidentsTest, RejectNotesThatCannotBeSaved) {

@@ -10,14 +10,21 @@
 
 namespace etcdmon::api {
 
+std::map<std::string, notify::Delivery> Notified::deliveries_of(const std::string& alert_id) const {
+  const auto* const alert = alerts_.find_firing(alert_id);
+  if (alert == nullptr) return {};
+  auto results = deliveries_.of(*alert, alerts_.incidents().find(alert->incident));
+  if (deliveries_.is_complete()) return results;
+  // A queued message that this monitor has not tried to send was taken by another one.
+  for (const auto& [name, at] : alerts_.notified(alert_id))
+    results.emplace(name, notify::Delivery::kReceived);
+  return results;
+}
+
 std::vector<std::string> Notified::channels(const std::string& alert_id) const {
   std::vector<std::string> names;
-  for (const auto& [name, at] : alerts_.notified(alert_id)) {
-    const auto health = std::ranges::find(channels_, name, &notify::ChannelHealth::channel);
-    // A failing channel has not received what was sent after its last delivery.
-    const bool is_missing =
-        health != channels_.end() && health->failing_since && health->last_delivered < at;
-    if (!is_missing) names.push_back(name);
+  for (const auto& [name, result] : deliveries_of(alert_id)) {
+    if (result == notify::Delivery::kReceived) names.push_back(name);
   }
   return names;
 }
@@ -91,12 +98,19 @@ std::string Notified::routing_obstacle(const model::Alert& alert) const {
   return "its route has no channel";
 }
 
-// Called if none of the channels to which it was sent has received it.
+// Called if no channel has received it. Its message may wait behind others that fail.
 std::string Notified::delivery_failure(const model::Alert& alert) const {
+  const auto tried = deliveries_of(alert.id);
+  const auto queued = alerts_.notified(alert.id);
   std::vector<std::string> names;
-  for (const auto& [name, at] : alerts_.notified(alert.id)) names.push_back(name);
+  for (const auto& health : channels_) {
+    if (health.failing_since && (tried.contains(health.channel) || queued.contains(health.channel)))
+      names.push_back(health.channel);
+  }
+  if (!names.empty()) return fmt::format("delivery to {} is failing", fmt::join(names, ", "));
+  for (const auto& [name, result] : tried) names.push_back(name);
   return names.empty() ? std::string()
-                       : fmt::format("delivery to {} is failing", fmt::join(names, ", "));
+                       : fmt::format("delivery to {} failed", fmt::join(names, ", "));
 }
 
 }  // namespace etcdmon::api

@@ -1,6 +1,7 @@
 // api/alerts/notified.hpp: who was notified of an alert, or why nobody was.
 #pragma once
 
+#include <map>
 #include <span>
 #include <string>
 #include <vector>
@@ -15,9 +16,12 @@ namespace etcdmon::api {
 class Notified {
  public:
   Notified(const interfaces::AlertService& service, WallTime now)
-      : alerts_(service.notification_router()), channels_(service.channels()), now_(now) {}
+      : alerts_(service.notification_router()),
+        deliveries_(service.deliveries()),
+        channels_(service.channels()),
+        now_(now) {}
 
-  /// Those that show the alert as firing.
+  /// Those that have received a message about the problem of the firing alert.
   std::vector<std::string> channels(const std::string& alert_id) const;
 
   /// "Nobody was notified of QuorumLost: it is muted by silence 5f." Every screen shows this
@@ -29,6 +33,7 @@ class Notified {
                          const model::ClusterView* view) const;
 
  private:
+  std::map<std::string, notify::Delivery> deliveries_of(const std::string& alert_id) const;
   bool leads_present_problem(const model::Alert& alert, const model::ClusterView* view) const;
   /// Each of these is empty if it does not keep the alert from being sent.
   std::string mute_of(const model::Alert& alert, const model::ClusterView* view) const;
@@ -36,6 +41,7 @@ class Notified {
   std::string delivery_failure(const model::Alert& alert) const;
 
   const alert::NotificationRouter& alerts_;
+  const notify::DeliveryLog& deliveries_;
   std::vector<notify::ChannelHealth> channels_;
   WallTime now_;
 };

@@ -16,6 +16,7 @@ struct NotifiedScene {
   alert::RoutingOptions routing = alert::to_slack();
   std::vector<notify::ChannelHealth> channels{{.channel = "slack"}};
   std::string silence{};
+  std::string outcome = "delivered";
   model::Alert fired = alert::RouterScene::alert("FsyncSlow", "m1");
   model::ClusterView view{};
 
@@ -27,8 +28,8 @@ struct NotifiedScene {
     fired.pending_since = now.wall;
     if (fired.state == model::AlertState::kFiring)
       service.handle({model::AlertEvent::What::kFiring, fired, now.wall}, now);
-    service.alerts.step(now);
-    service.alerts.step({now.steady + 1min, now.wall + 1min});
+    service.deliver(now, outcome);
+    service.deliver({now.steady + 1min, now.wall + 1min}, outcome);
     return Notified(service, now.wall + 1min).why_nobody(fired, &view);
   }
 };
@@ -57,8 +58,13 @@ TEST(Notified, SaysWhyNobodyWas) {
                                {"cluster"}}};
        },
        ": MemberUnreachable inhibits it."},
-      {[](NotifiedScene& s) { s.channels[0].failing_since = test::kNoon; },
+      {[](NotifiedScene& s) {
+         s.outcome = "retry";
+         s.channels[0].failing_since = test::kNoon;
+       },
        ": delivery to slack is failing."},
+      // The channel has accepted a test message since.
+      {[](NotifiedScene& s) { s.outcome = "rejected"; }, ": delivery to slack failed."},
       {[](NotifiedScene& s) { s.routing.root.group_wait = 1h; }, " yet."},
       {make_pending_lead, " yet: it is pending."},
       {[](NotifiedScene& s) {
@@ -77,6 +83,8 @@ TEST(Notified, SaysWhyNobodyWas) {
 
 TEST(Notified, SaysNothingOfAlertsThatWereSentOrDoNotLeadAProblem) {
   EXPECT_EQ(NotifiedScene().why_nobody(), "");
+  NotifiedScene failing_later{.channels = {{.channel = "slack", .failing_since = test::kNoon}}};
+  EXPECT_EQ(failing_later.why_nobody(), "");
   const auto with_entry = [](const model::AlertEntry& entry) {
     return [entry](NotifiedScene& s) {
       s.view.conclusion.alerts = model::AlertEntries{{s.fired.id, entry}};

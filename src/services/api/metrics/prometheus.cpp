@@ -295,7 +295,7 @@ void write_verdicts(ExpositionWriter& out, const Labelled& cluster) {
 }
 
 void write_alarms(ExpositionWriter& out, const Labelled& cluster) {
-  const auto alarms = rest::known_alarms(cluster.view->observation);
+  const auto& alarms = cluster.view->assessment.alarms;
   if (!alarms) return;
   for (const auto& alarm : *alarms) {
     std::string labels = cluster.labels;

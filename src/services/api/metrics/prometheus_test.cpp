@@ -109,7 +109,7 @@ TEST(ClusterExposition, WritesKnownValues) {
   verdict.severity = model::Severity::kCritical;
   view.assessment.verdicts = {verdict};
   view.assessment.peers.cells[1] = model::LinkState::kCut;
-  view.observation.members[0].status->errors = {"memberID:17 alarm:CORRUPT "};
+  view.assessment.alarms = {{.member = MemberId{17}, .type = model::AlarmType::kCorrupt}};
   const auto text = page({shared(std::move(view))});
   for (const auto* line : {
            "etcdmon_cluster_healthy{cluster=\"prod\"} 1\n",

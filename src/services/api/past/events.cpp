@@ -67,9 +67,9 @@ store::EventLogEntry event_of(const store::AuditEntry& entry) {
 }
 
 std::vector<std::string> event_types() {
-  std::vector<std::string> types{std::string(kLogin), std::string(kAction),
-                                 std::string(store::kBenchmarkEnded),
-                                 std::string(insight::kProblemEnded)};
+  std::vector<std::string> types{
+      std::string(kLogin), std::string(kAction), std::string(store::kBenchmarkEnded),
+      std::string(insight::kProblemEnded), std::string(insight::kMonitoringResumed)};
   for (const auto name : model::event_names()) types.emplace_back(name);
   for (const auto* what : {"pending", "firing", "changed", "resolved"})
     types.push_back(fmt::format("alert_{}", what));

@@ -9,7 +9,6 @@
 
 #include "alert/advice/clients.hpp"
 #include "alert/headline/headline.hpp"
-#include "alert/headline/recorded_order.hpp"
 #include "api/http/parameters.hpp"
 #include "api/rest/common.hpp"
 #include "api/rest/pages.hpp"
@@ -98,21 +97,8 @@ std::vector<WallTime> starts_of_outages(const std::vector<alert::Problem>& probl
   return starts;
 }
 
-std::vector<alert::Problem> as_problems(const std::vector<insight::ExplainedProblem>& problems) {
-  std::vector<alert::Problem> all;
-  for (const auto& one : problems) {
-    auto& problem =
-        all.emplace_back(alert::problem_of(one.rule, one.subject, one.severity, one.since));
-    problem.until = one.until;
-    if (one.cause.is_confident()) problem.confirmed_cause = one.cause.key();
-    if (one.rule.empty()) problem.cause = std::make_shared<const model::Diagnosis>(one.cause);
-  }
-  return all;
-}
-
 void write_problems(JsonWriter& json, std::string_view name,
-                    const std::vector<insight::ExplainedProblem>& problems,
-                    const std::vector<std::size_t>& leaders) {
+                    const std::vector<insight::ExplainedProblem>& problems) {
   json.key(name).begin_array();
   for (std::size_t i = 0; i < problems.size(); ++i) {
     const auto& problem = problems[i];
@@ -120,16 +106,24 @@ void write_problems(JsonWriter& json, std::string_view name,
     json.member_or_null("subject", problem.subject).member("severity", name_of(problem.severity));
     rest::write_time(json, "since", problem.since);
     rest::write_time(json, "until", problem.until);
-    json.member_or_null("past_text", problem.past_text).member("is_folded", leaders[i] != i);
+    json.member_or_null("past_text", problem.past_text)
+        .member("is_folded", problem.shown_with.has_value());
     json.member("rank", problem.rank);
     json.key("effects").begin_array();
     for (std::size_t other = 0; other < problems.size(); ++other) {
       const auto kind = alert::ref_of(problems[other].rule, {}).kind;
-      if (other != i && leaders[other] == i && alert::kinds::kSymptoms.has(kind))
+      if (problems[other].shown_with == i && alert::kinds::kSymptoms.has(kind))
         json.value(problems[other].text);
     }
     json.end_array().key("cause");
-    const auto& cause = problem.cause.is_known() ? problem.cause : problems[leaders[i]].cause;
+    // Each member of a rolling restart has stopped by itself.
+    const auto& leader = problems[problem.shown_with.value_or(i)];
+    const auto is_member = [](const insight::ExplainedProblem& one) {
+      return alert::kinds::kLostMember.has(alert::ref_of(one.rule, {}).kind);
+    };
+    const bool has_own = problem.cause.is_known() || (is_member(problem) && is_member(leader) &&
+                                                      leader.subject != problem.subject);
+    const auto& cause = has_own ? problem.cause : leader.cause;
     if (cause.is_known()) {
       json.begin_object().member("kind", name_of(cause.kind)).member("text", cause.text);
       json.member_or_null("member", cause.member).member("certainty", name_of(cause.certainty));
@@ -177,10 +171,8 @@ std::string explanation_page(const std::string& cluster, const model::ClusterVie
   rest::write_time(json, "to", past.at + insight::kReadAfter);
   rest::write_time(json, "history_since", explanation.history_begins);
   json.member_or_null("missing", missing).member("summary", explanation.summary);
-  write_problems(json, "problems", explanation.problems,
-                 leaders_among(as_problems(explanation.problems)));
-  write_problems(json, "earlier", explanation.earlier,
-                 leaders_among(as_problems(explanation.earlier)));
+  write_problems(json, "problems", explanation.problems);
+  write_problems(json, "earlier", explanation.earlier);
   json.key("findings").begin_array();
   for (const auto& occurrence : explanation.occurrences)
     write_occurrence(json, cluster, occurrence, is_minor(occurrence, explanation, past.at));

@@ -5,13 +5,10 @@
 #include <charconv>
 #include <string>
 
-#include "etcd/client.hpp"
-
 namespace etcdmon::api::rest {
 
 namespace {
 
-using model::AlarmEntry;
 using model::AlarmType;
 
 std::array<int, 3> numbers_of(std::string_view version) {
@@ -83,31 +80,6 @@ std::string name_in(const model::ClusterView& view, MemberId id) {
     if (member.entry.id == id) return display_name(member);
   }
   return {};
-}
-
-std::optional<std::vector<AlarmEntry>> known_alarms(const model::Observation& seen) {
-  // A member that refuses Status may still answer the Alarm RPC.
-  const bool lists = seen.alarms_at && !seen.alarms_not_authorised;
-  bool answers = false;
-  bool reported = false;
-  std::vector<AlarmEntry> from_status;
-  for (const auto& member : seen.members) {
-    if (member.missed != 0) continue;
-    const bool refused = member.pulse && !member.pulse->ok();
-    answers |= refused && lists;
-    if (!member.status || refused) continue;
-    answers = true;
-    if (seen.alarms_at && member.status->received < *seen.alarms_at) continue;
-    reported = true;
-    for (const auto& alarm : etcd::alarms_from_status(member.status->errors)) {
-      if (std::ranges::find(from_status, alarm) == from_status.end()) from_status.push_back(alarm);
-    }
-  }
-  if (reported) return from_status;
-  // Without any answer, known alarms stay active until they are cleared, but it is unknown whether
-  // there are others.
-  if (!answers && seen.alarms && seen.alarms->empty()) return std::nullopt;
-  return seen.alarms;
 }
 
 std::string_view name_of(AlarmType type) {

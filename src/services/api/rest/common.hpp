@@ -44,9 +44,6 @@ const model::MemberDisplay& display_of(const model::ClusterView& view, std::size
 /// The name of a member by id; empty if it is not in the view.
 std::string name_in(const model::ClusterView& view, MemberId id);
 
-/// The active alarms by the newest source: Status responses that are newer than the last result of
-/// the Alarm RPC, else that result. nullopt: unknown.
-std::optional<std::vector<model::AlarmEntry>> known_alarms(const model::Observation& seen);
 std::string_view name_of(model::AlarmType type);  ///< "NOSPACE"
 
 /// The lowest and highest etcd version of the members; empty strings if none is known.

@@ -11,7 +11,7 @@ using model::ClusterView;
 
 void write_alarms(JsonWriter& json, const ClusterView& view) {
   json.key("alarms");
-  const auto alarms = known_alarms(view.observation);
+  const auto& alarms = view.assessment.alarms;
   if (!alarms) {
     json.null();
     return;
@@ -81,7 +81,7 @@ void write_entries(JsonWriter& json, const ClusterView& view) {
   if (const auto& ended = view.conclusion.ended) {
     json.begin_object().member("rule", ended->rule).member("text", ended->text);
     write_time(json, "at", ended->at);
-    json.end_object();
+    json.member("is_end_unobserved", ended->is_end_unobserved).end_object();
   } else {
     json.null();
   }

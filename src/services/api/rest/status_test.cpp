@@ -126,104 +126,12 @@ TEST(StatusPage, ADisconnectedMonitorIsNoPartition) {
   EXPECT_EQ(json::parse(status_page(*shared(view)))["network_partition"], false);
 }
 
-struct AlarmCase {
-  const char* name;
-  void (*change)(model::Observation&);
-  const char* alarms;
-  friend std::ostream& operator<<(std::ostream& os, const AlarmCase& c) { return os << c.name; }
-};
-
-class Alarms : public testing::TestWithParam<AlarmCase> {};
-
-TEST_P(Alarms, UseTheNewestResponse) {
+TEST(Alarms, AreThoseOfTheJudgement) {
   auto view = example_view();
-  GetParam().change(view.observation);
-  EXPECT_EQ(json::parse(status_page(*shared(view)))["alarms"], json::parse(GetParam().alarms));
+  view.assessment.alarms = {{.member = kSecond, .type = model::AlarmType::kNospace}};
+  EXPECT_EQ(json::parse(status_page(*shared(view)))["alarms"], json::parse(R"json([
+      {"member_id": 17, "member_id_hex": "11", "member": "infra2", "type": "NOSPACE"}])json"));
 }
-
-constexpr const char* kOfInfra2 =
-    R"json([{"member_id": 17, "member_id_hex": "11", "member": "infra2", "type": "NOSPACE"}])json";
-
-void no_member_answers(model::Observation& seen) {
-  for (auto& member : seen.members) member.missed = 1;
-}
-void status_is_refused(model::Observation& seen) {
-  for (auto& member : seen.members) member.pulse->error = Error{ErrorCode::kPermissionDenied, ""};
-}
-void rpc_says_nospace(model::Observation& seen) {
-  seen.alarms = {{.member = kSecond, .type = model::AlarmType::kNospace}};
-}
-
-INSTANTIATE_TEST_SUITE_P(
-    Table, Alarms,
-    testing::Values(AlarmCase{"NoneInStatus", [](model::Observation& seen) { seen.alarms.reset(); },
-                              "[]"},
-                    AlarmCase{"NeverReported",
-                              [](model::Observation& seen) {
-                                seen.alarms.reset();
-                                for (auto& member : seen.members) member.status.reset();
-                              },
-                              "null"},
-                    AlarmCase{"IgnoresStaleStatus",
-                              [](model::Observation& seen) {
-                                no_member_answers(seen);
-                                seen.alarms.reset();
-                              },
-                              "null"},
-                    AlarmCase{"RpcWithoutOtherResponses",
-                              [](model::Observation& seen) {
-                                no_member_answers(seen);
-                                rpc_says_nospace(seen);
-                              },
-                              kOfInfra2},
-                    AlarmCase{"UnknownWithoutResponses",
-                              [](model::Observation& seen) {
-                                no_member_answers(seen);
-                                seen.alarms.emplace();
-                              },
-                              "null"},
-                    AlarmCase{"UnknownSinceStatusIsRefused",
-                              [](model::Observation& seen) {
-                                status_is_refused(seen);
-                                seen.alarms.reset();
-                              },
-                              "null"},
-                    AlarmCase{"NoneInTheRpcWhileStatusIsRefused",
-                              [](model::Observation& seen) {
-                                status_is_refused(seen);
-                                seen.alarms.emplace();
-                                seen.alarms_at = seen.at.steady;
-                              },
-                              "[]"},
-                    AlarmCase{"UnknownSinceBothAreRefused",
-                              [](model::Observation& seen) {
-                                status_is_refused(seen);
-                                seen.alarms.emplace();
-                                seen.alarms_at = seen.at.steady;
-                                seen.alarms_not_authorised = true;
-                              },
-                              "null"},
-                    AlarmCase{"StatusOncePerAlarm",
-                              [](model::Observation& seen) {
-                                for (auto& member : seen.members) {
-                                  member.status->errors = {"etcdserver: no leader",
-                                                           "memberID:17 alarm:NOSPACE "};
-                                }
-                              },
-                              kOfInfra2},
-                    AlarmCase{"StatusClearsAnOlderRpc",
-                              [](model::Observation& seen) {
-                                rpc_says_nospace(seen);
-                                seen.alarms_at = seen.at.steady - 1min;
-                              },
-                              "[]"},
-                    AlarmCase{"RpcAfterTheLastStatus",
-                              [](model::Observation& seen) {
-                                rpc_says_nospace(seen);
-                                seen.alarms_at = seen.at.steady;
-                              },
-                              kOfInfra2}),
-    testing::PrintToStringParamName());
 
 TEST(VersionRange, ComparesByNumber) {
   auto view = example_view();

@@ -37,7 +37,13 @@ struct FakeAlertService final : AlertService {
     alert::EngineState firing{{alert.id, {.alert = alert}}};
     book.restore({open}, firing, now);
     handle({model::AlertEvent::What::kFiring, std::move(alert), kNoon}, now);
-    alerts.step(now);
+    deliver(now);
+  }
+
+  /// Makes one attempt to send each notification that is due.
+  void deliver(Now now, const std::string& outcome = "delivered") {
+    for (const auto& message : alerts.step(now).notifications)
+      delivered.add(message, {.channel = message.channel, .at = now.wall, .outcome = outcome});
   }
 
   void handle(model::AlertEvent event, Now now) {
@@ -92,6 +98,7 @@ struct FakeAlertService final : AlertService {
     co_return attempts;
   }
   std::vector<notify::ChannelHealth> channels() const override { return health; }
+  const notify::DeliveryLog& deliveries() const override { return delivered; }
   Task<Result<notify::TestMessageResult>> send_test_message(std::string channel,
                                                             Deadline deadline) override {
     test_deadline = deadline;
@@ -133,6 +140,7 @@ struct FakeAlertService final : AlertService {
                             .alerts = {"0c"}};
   alert::IncidentBook book;
   alert::NotificationRouter alerts;
+  notify::DeliveryLog delivered;
   std::vector<model::AlertEvent> past;  ///< replaces the default history
   std::vector<store::Attempt> sent;     ///< replaces the default attempts
   std::vector<notify::ChannelHealth> health{{.channel = "slack"}};

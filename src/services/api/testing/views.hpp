@@ -102,6 +102,7 @@ inline model::ClusterView example_view() {
                    .failures_tolerated = 1,
                    .has_quorum = true,
                    .member_list_age = 12s};
+  judged.alarms.emplace();
   judged.leader.leader = kLeader;
   judged.leader.name = "infra1";
   judged.leader.term = 4;
