@@ -25,6 +25,19 @@ test("an incident is open while a problem lasts, and is dated by the problem in 
   await page.context().close();
 });
 
+test("an incident names everyone who acknowledged it, and a start that the monitor did not see", async () => {
+  const { page } = await open("/ui/c/ledger/incidents", (page) =>
+    changeAnswers<Incidents>(page, "/api/v1/incidents", ({ incidents }) => ({
+      incidents: incidents.map((each) => ({ ...each, is_start_unobserved: true, acknowledged_by: ["ann", "ben"] })),
+    })),
+  );
+  await page.getByRole("heading", { name: "Open 1" }).waitFor();
+  expect(await page.locator("table.incidents").innerText()).toMatch(
+    /or earlier\s+at least 21 min 38 s\s+at least 21 min 38 s\s+ann and ben/,
+  );
+  await page.context().close();
+});
+
 test("Silence mutes every alert of an incident, and a failed attempt creates none twice", async () => {
   const created: string[] = [];
   let refuses = true;

@@ -31,6 +31,7 @@ export const NOTABLE = [
   "notification_delivered",
   "benchmark_ended",
   "clock_stepped",
+  "monitoring_resumed",
 ].join(",");
 
 export interface Row {

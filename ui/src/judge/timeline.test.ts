@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { IncidentFact } from "../data/types";
 import { clock, minute } from "../text/time";
-import { endText, leftOutOnPaper, tasksOf, toneOfFact, turningMarks } from "./timeline";
+import { endText, leftOutOnPaper, tasksOf, timesText, toneOfFact, turningMarks } from "./timeline";
 
 const SINCE = "2026-12-22T12:08:07Z";
 const UNTIL = "2026-12-22T12:10:30Z";
@@ -11,6 +11,7 @@ const fact = (kind: IncidentFact["kind"], more: Partial<IncidentFact> = {}): Inc
   until: null,
   end: "none",
   is_to_the_minute: false,
+  is_start_unobserved: false,
   kind,
   severity: "critical",
   text: "",
@@ -32,6 +33,12 @@ test.each([
   [{ ...ended, is_to_the_minute: true }, `until ${minute(Date.parse(UNTIL))}`],
   [{ end: "ended", until: "2026-12-22T12:08:40Z", is_to_the_minute: true }, ""],
 ] as const)("the end of %j", (more, text) => expect(endText(fact("event", more), Date.parse(SINCE))).toBe(text));
+
+test("a start that the monitor did not see is not exact", () => {
+  expect(timesText(fact("impact", { end: "ongoing", is_start_unobserved: true }), 0)).toBe(
+    "began then or earlier; ongoing",
+  );
+});
 
 test("a long timeline keeps problems and people on paper", () => {
   const short = [fact("impact"), fact("event")];

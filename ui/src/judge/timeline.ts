@@ -20,6 +20,10 @@ export function endText(fact: IncidentFact, day: number): string {
   return ofDay(until) === ofDay(from) ? "" : `until ${ofDay(until)}`;
 }
 
+/** What follows the text of a fact, in brackets. */
+export const timesText = (fact: IncidentFact, day: number): string =>
+  [fact.is_start_unobserved ? "began then or earlier" : "", endText(fact, day)].filter(Boolean).join("; ");
+
 const ON_PAPER = 14;
 
 /** A long timeline leaves out events and notifications on paper. */

@@ -20,7 +20,7 @@ import { monthsOf, openGroupsOf } from "../judge/incident_list";
 import { byRank } from "../judge/incidents";
 import { lengthText, problemLength } from "../text/incident";
 import { month, since } from "../text/time";
-import { count, exact } from "../text/units";
+import { count, exact, list } from "../text/units";
 import { ReportButton } from "./incidents/report";
 
 const CHOICES = [
@@ -65,6 +65,7 @@ function Row({ incident, now }: { incident: Incident; now: number }) {
       </td>
       <td>
         <Moment at={began} now={now} text={since} />
+        {incident.is_start_unobserved && <span className="second"> or earlier</span>}
       </td>
       <td className="num">{problemLength(incident) ?? <Age since={began} />}</td>
       <td className="num">
@@ -76,7 +77,13 @@ function Row({ incident, now }: { incident: Incident; now: number }) {
           lengthText(incident, without)
         )}
       </td>
-      <td>{acknowledgement?.by ?? <span className="muted">not acknowledged</span>}</td>
+      <td>
+        {acknowledgement ? (
+          list(incident.acknowledged_by) || acknowledgement.by
+        ) : (
+          <span className="muted">not acknowledged</span>
+        )}
+      </td>
     </tr>
   );
 }

@@ -97,7 +97,9 @@ function workText({ maintenance }: ClusterStatus, now: number): string {
 
 /** "Ended at 14:33: The database was full for 2 min 41 s." */
 const endedText = ({ ended }: ClusterStatus, now: number) =>
-  ended ? `Ended at ${since(parse(ended.at) ?? now, now)}: ${ended.text}` : "";
+  ended
+    ? `Ended at ${since(parse(ended.at) ?? now, now)}${ended.is_end_unobserved ? " or later" : ""}: ${ended.text}`
+    : "";
 
 // Who was notified of other alerts says nothing about the problem in the headline.
 const STILL_PENDING = "The alert for this problem is still pending.";

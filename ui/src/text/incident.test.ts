@@ -57,15 +57,11 @@ test.each([
 });
 
 test.each([
-  [null, false, undefined],
-  ["2026-12-22T00:05:20Z", false, "20 s"],
-  ["2026-12-22T00:05:20Z", true, "at least 20 s"],
-])("the length is that of the problem in the headline, until %s", (ended, isUnobserved, text) => {
-  const incident = {
-    began_at: "2026-12-22T00:00:00Z",
-    problem_began_at: "2026-12-22T00:05:00Z",
-    problem_ended_at: ended,
-    is_end_unobserved: isUnobserved,
-  };
+  [null, {}, undefined],
+  [20.4, {}, "20 s"],
+  [20.4, { is_start_unobserved: true }, "at least 20 s"],
+  [20.4, { is_end_unobserved: true }, "at least 20 s"],
+])("the length is that of the problem in the headline: %s s, %j", (seconds, unobserved, text) => {
+  const incident = { began_at: "2026-12-22T00:00:00Z", problem_seconds: seconds, ...unobserved };
   expect(problemLength(incident as Incident)).toBe(text);
 });

@@ -23,16 +23,17 @@ export function firstLine({ cluster, headline }: Pick<IncidentStory, "cluster" |
 /** The time from the beginning of an incident to one of its steps. */
 export const afterText = (seconds: number): string => (seconds < 1 ? "within 1 s" : `after ${exact(seconds)}`);
 
-/** A length of an incident, which is a minimum if the monitor was not running at its end. */
-export const lengthText = ({ is_end_unobserved: isMinimum }: Pick<Incident, "is_end_unobserved">, seconds: number) =>
-  `${isMinimum ? "at least " : ""}${exact(seconds)}`;
+type BlindSpots = Pick<Incident, "is_start_unobserved" | "is_end_unobserved">;
+
+const hasBlindSpot = (incident: BlindSpots) => incident.is_start_unobserved || incident.is_end_unobserved;
+
+/** A length of an incident, which is a minimum if the monitor was not running at its start or its end. */
+export const lengthText = (incident: BlindSpots, seconds: number) =>
+  `${hasBlindSpot(incident) ? "at least " : ""}${exact(seconds)}`;
 
 /** How long the problem in the headline lasted; undefined: it has not ended. */
-export function problemLength(incident: Incident): string | undefined {
-  const [began, ended] = [parse(incident.problem_began_at), parse(incident.problem_ended_at)];
-  if (began === undefined || ended === undefined) return undefined;
-  return lengthText(incident, Math.max(1, (ended - began) / 1000));
-}
+export const problemLength = (incident: Incident): string | undefined =>
+  incident.problem_seconds === null ? undefined : lengthText(incident, Math.max(1, incident.problem_seconds));
 
 const CAUSE_LABELS = { possible: "Possible cause", likely: "Most likely cause", certain: "Cause" };
 

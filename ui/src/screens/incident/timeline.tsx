@@ -13,7 +13,7 @@ import { change } from "../../data/client";
 import { resources } from "../../data/page";
 import { useRights } from "../../data/rights";
 import type { IncidentFact, IncidentStory } from "../../data/types";
-import { endText, leftOutOnPaper, toneOfFact } from "../../judge/timeline";
+import { leftOutOnPaper, timesText, toneOfFact } from "../../judge/timeline";
 import { moment, parse, since } from "../../text/time";
 import { count } from "../../text/units";
 
@@ -111,7 +111,7 @@ export function Timeline({ story }: { story: IncidentStory }) {
       <ol className="tape">
         {facts.map((entry, index) => {
           const tone = toneOfFact(entry);
-          const end = endText(entry, started);
+          const end = timesText(entry, started);
           return (
             <li key={`${entry.since} ${entry.kind} ${index}`} className={minor.has(entry) ? "minor" : undefined}>
               <Moment at={entry.since} now={started} text={entry.is_to_the_minute ? since : moment} />

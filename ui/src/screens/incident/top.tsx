@@ -36,7 +36,9 @@ function peopleText(story: IncidentStory, now: number): string {
   if (known) return `${known.by} is working on it${known.comment ? `: “${known.comment}”` : "."}`;
   if (notified.length === 0) return `Not acknowledged.${story.not_notified ? "" : " No notification was sent."}`;
   const verb = notified.length === 1 ? "was" : "were";
-  return `Not acknowledged. ${list(notified)} ${verb} notified at ${since(parse(at) ?? now, now)}.`;
+  const [first, last] = [at, story.last_notified_at ?? at].map((time) => since(parse(time) ?? now, now));
+  const when = first === last ? ` at ${first}` : `, first at ${first} and last at ${last}`;
+  return `Not acknowledged. ${list(notified)} ${verb} notified${when}.`;
 }
 
 interface OpenProps extends Props {
@@ -73,6 +75,7 @@ export function OpenTop({ story, isOver, silencing, onSilence }: OpenProps) {
       </div>
       <p>
         Incident {story.id}, since <time title={utc(started)}>{clock(started)}</time>
+        {story.is_start_unobserved && " or earlier"}
         {started - firstSign >= NOTICED_WITHIN && ` (first signs at ${clock(firstSign)})`}
       </p>
       {!story.acknowledgement && <ReadOnly action="alert" cluster={story.cluster} />}
@@ -81,13 +84,14 @@ export function OpenTop({ story, isOver, silencing, onSilence }: OpenProps) {
 }
 
 export function EndedTop({ story }: Props) {
-  const [started, ended] = [parse(story.began_at) ?? 0, parse(story.ended_at) ?? 0];
-  const from = `${date(started)}, ${minute(started)}`;
+  // Its alerts resolve minutes after the problem has ended.
+  const [started, ended] = [parse(story.began_at) ?? 0, parse(story.problem_ended_at ?? story.ended_at) ?? 0];
+  const from = `${date(started)}, ${minute(started)}${story.is_start_unobserved ? " or earlier" : ""}`;
   const to = sameDay(started, ended) ? minute(ended) : `${date(ended)}, ${minute(ended)}`;
   return (
     <HeadlineSection
       headline={story.headline}
-      note={`Incident ${story.id} on ${story.cluster}, ${from} to ${to}. Resolved.`}
+      note={`Incident ${story.id} on ${story.cluster}, ${from} to ${to}${story.is_end_unobserved ? " or later" : ""}. Resolved.`}
     >
       <div className="buttons">
         <Share story={story} />
