@@ -163,8 +163,7 @@ struct LogPosition {
 struct EventMemory {
   std::optional<Now> at;
   std::vector<model::Verdict> verdicts;
-  /// Reported before a restart of the monitor, and not found again yet. `since` is that restart.
-  std::vector<model::Verdict> before_restart;
+  std::vector<model::Verdict> before_restart;  ///< not found again yet; `since` is the restart
   std::vector<model::MemberEntry> members;
   std::uint64_t leader_changes = 0;
   bool leader_lost = false;
