@@ -117,14 +117,16 @@ TEST_F(RememberedProblems, AreNotShownIfTheyTookOnlyAMoment) {
 }
 
 TEST_F(RememberedProblems, ShowTheLastOfTwoOutagesWithItsOwnLength) {
-  for (const auto& [lasts, text] :
-       {std::pair(50s, "for 5[0-2] s"), std::pair(20s, "for 2[0-2] s")}) {
+  for (const auto lasts : {50s, 20s}) {
     lose_quorum();
     watch(lasts);
     recover();
     const auto recovered_at = now().wall;
     watch(40s);
-    EXPECT_THAT(ended(), testing::ContainsRegex(std::string("could not write ") + text));
+    const auto lasted = [](std::chrono::seconds time) {
+      return HasSubstr("could not write for " + std::to_string(time.count()) + " s");
+    };
+    EXPECT_THAT(ended(), testing::AnyOf(lasted(lasts), lasted(lasts + 1s), lasted(lasts + 2s)));
     EXPECT_LE(std::chrono::abs(concluded().ended.value().at - recovered_at), 2s);
   }
 }
@@ -188,7 +190,8 @@ TEST_F(RememberedProblems, ThatEndedUnobservedEndWhenTheMonitorStopped) {
   const auto stopped_at = now().wall;
   restart(40s, [this] { recover(); });
   watch(10s);
-  EXPECT_THAT(ended(), testing::ContainsRegex("could not write for at least 2[01] s"));
+  EXPECT_THAT(ended(), testing::AnyOf(HasSubstr("could not write for at least 20 s"),
+                                      HasSubstr("could not write for at least 21 s")));
   EXPECT_EQ(concluded().ended.value().at, stopped_at);
   EXPECT_TRUE(concluded().ended.value().is_end_unobserved);
   EXPECT_EQ(count(EventKind::kMemberUp), 2);
