@@ -20,8 +20,9 @@ struct Events {
   std::vector<model::AlertEvent> alerts{};
   /// See alert::IncidentBook::take_changes().
   std::vector<alert::IncidentRecord> incidents{};
-  std::vector<alert::Problem> problems{};    ///< the records of those that have ended
-  std::vector<alert::ProblemPtr> records{};  ///< see alert::ProblemBook::step()
+  std::vector<alert::Problem> problems{};        ///< the records of those that have ended
+  std::vector<alert::ProblemPtr> records{};      ///< see alert::ProblemBook::step()
+  std::optional<alert::BlindSpot> blind_spot{};  ///< once after a start of the monitor
   /// The causes that have not ended, whenever they should be saved for a restart.
   std::optional<std::vector<model::RecordedCause>> open_causes{};
 };

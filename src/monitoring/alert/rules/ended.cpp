@@ -190,7 +190,7 @@ std::string describe_size(const RuleInput& input, std::optional<std::size_t> mem
 
 Ending ending_of(const model::Alert& alert) {
   return {.lasted = std::max<Duration>(1s, *alert.cleared_at - alert.pending_since - alert.paused),
-          .is_unobserved = alert.is_end_unobserved};
+          .is_unobserved = alert.is_start_unobserved || alert.is_end_unobserved};
 }
 
 std::optional<Doubt> doubt_about_end(const RuleInput& input, const model::Alert& alert) {

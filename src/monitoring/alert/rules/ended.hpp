@@ -14,7 +14,7 @@ struct Ending {
   Duration lasted{0};
   /// False: the alert ends because its rule has had no new values of the member for long.
   bool has_values = true;
-  bool is_unobserved = false;  ///< as Alert::is_end_unobserved
+  bool is_unobserved = false;  ///< the monitor has missed its start or its end
 };
 /// From the beginning of the alert's problem until its end. Precondition: it has `cleared_at`.
 Ending ending_of(const model::Alert& alert);

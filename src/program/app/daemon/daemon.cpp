@@ -244,7 +244,8 @@ ClusterMonitor::Listener Daemon::make_listener(const std::string& cluster) {
     workers_.maintenances->add(event);
     if (api_) api_->publish(event);
   };
-  listener.on_step = [this](const evaluation::Events& events) {
+  listener.on_step = [this, cluster](const evaluation::Events& events) {
+    if (events.blind_spot) history_->record(insight::to_log_entry(*events.blind_spot, cluster));
     if (console_) console_->print(events.alerts, events.records, SystemClock{}.now());
   };
   listener.on_problem = [this, cluster](const alert::Problem& record) {

@@ -37,7 +37,13 @@ struct FakeAlertService final : AlertService {
     alert::EngineState firing{{alert.id, {.alert = alert}}};
     books.incidents.restore({open}, firing, now);
     handle({model::AlertEvent::What::kFiring, std::move(alert), kNoon}, now);
-    alerts.step(now);
+    deliver(now);
+  }
+
+  /// Makes one attempt to send each notification that is due.
+  void deliver(Now now, const std::string& outcome = "delivered") {
+    for (const auto& message : alerts.step(now).notifications)
+      delivered.add(message, {.channel = message.channel, .at = now.wall, .outcome = outcome});
   }
 
   void handle(model::AlertEvent event, Now now) { books.handle(std::move(event), alerts, now); }
@@ -90,6 +96,7 @@ struct FakeAlertService final : AlertService {
     co_return attempts;
   }
   std::vector<notify::ChannelHealth> channels() const override { return health; }
+  const notify::DeliveryLog& deliveries() const override { return delivered; }
   Task<Result<notify::TestMessageResult>> send_test_message(std::string channel,
                                                             Deadline deadline) override {
     test_deadline = deadline;
@@ -131,6 +138,7 @@ struct FakeAlertService final : AlertService {
                             .alerts = {"0c"}};
   alert::Books books;
   alert::NotificationRouter alerts;
+  notify::DeliveryLog delivered;
   std::vector<model::AlertEvent> past;  ///< replaces the default history
   std::vector<store::Attempt> sent;     ///< replaces the default attempts
   std::vector<notify::ChannelHealth> health{{.channel = "slack"}};
