@@ -5,7 +5,6 @@
 #include <utility>
 #include <vector>
 
-#include "alert/cause/explains.hpp"
 #include "alert/rule.hpp"
 #include "store/state_store.hpp"
 
@@ -21,8 +20,7 @@ void DeliveryLog::add(const model::Notification& notification, const store::Atte
   for (const auto& alert : notification.alerts) {
     if (!alert.resolved) {
       auto& entry = alerts_[alert.id];
-      entry.rule = alert.rule;
-      entry.subject = alert.subject;
+      entry.problem = alert::key_of(alert.rule, alert.subject);
       entry.incident = alert.incident_id;
       note(attempt, entry);
     } else if (const auto known = alerts_.find(alert.id);
@@ -51,7 +49,7 @@ Result<void> DeliveryLog::load(store::StateStore& store, const alert::Notificati
         const auto* const alert = router.find_firing(alert_id);
         if (alert == nullptr) continue;
         found.insert(alert_id);
-        const Entry first{alert->rule, alert->subject, alert->incident, {}};
+        const Entry first{alert::key_of(alert->rule, alert->subject), alert->incident, {}};
         note(attempt, alerts_.try_emplace(alert_id, first).first->second);
       }
     }
@@ -72,14 +70,13 @@ std::map<std::string, Delivery> DeliveryLog::of(const model::Alert& alert,
                                                 const model::Incident* incident) const {
   const auto since = std::min(alert.firing_since.value_or(alert.pending_since),
                               incident == nullptr ? WallTime::max() : incident->started_at);
+  const auto problem = alert::key_of(alert.rule, alert.subject);
   std::map<std::string, Delivery> results;
   const auto add_results = [&](const std::string& id) {
     const auto found = alerts_.find(id);
     if (found == alerts_.end()) return;
     const auto& entry = found->second;
-    if (id != alert.id && !alert::is_same_problem(alert::ref_of(entry.rule, entry.subject),
-                                                  alert::ref_of(alert.rule, alert.subject)))
-      return;
+    if (entry.problem != problem) return;
     for (const auto& [channel, attempts] : entry.channels) {
       if (attempts.received_at >= since)
         results[channel] = Delivery::kReceived;

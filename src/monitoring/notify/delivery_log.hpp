@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "alert/problem/problem_key.hpp"
 #include "alert/routing/notification_router.hpp"
 #include "base/clock.hpp"
 #include "base/result.hpp"
@@ -49,8 +50,7 @@ class DeliveryLog {
     std::optional<WallTime> failed_at{};
   };
   struct Entry {
-    std::string rule;
-    std::string subject;
+    alert::ProblemKey problem;
     std::string incident;  ///< its id
     std::map<std::string, Attempts> channels;
   };

@@ -47,7 +47,7 @@ std::string describe_total(const model::Incident& incident, Duration own, WallTi
   const auto total = outages->total(now);
   if (human_duration(total) == human_duration(own)) return {};
   return fmt::format(" The outages of this incident total {}{}.",
-                     incident.is_end_unobserved ? "at least " : "", human_duration(total));
+                     incident.has_blind_spot() ? "at least " : "", human_duration(total));
 }
 
 }  // namespace
