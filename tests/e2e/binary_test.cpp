@@ -232,9 +232,9 @@ TEST(Binary, CheckNamesAMemberThatHangs) {
   EXPECT_EQ(hung.status.code, 1) << hung.out << hung.err;
   EXPECT_THAT(
       hung.out,
-      HasSubstr(
-          cluster.member(2).name +
-          " accepts connections but does not respond: its host is up, but etcd may be hung."));
+      ContainsRegex(cluster.member(2).name +
+                    " accepts connections but has not responded for at least [0-9]+ s: its host is "
+                    "up, but etcd may be hung\\."));
 }
 
 TEST(Binary, CheckPermissionsTestsBothUsers) {

@@ -95,6 +95,7 @@ void Collector::start(std::function<void(Urgency)> on_change) {
   context_.seen = [this](const std::string& url, MemberId member) {
     membership_.on_seen(url, member);
   };
+  context_.path_checked = [this] { check_peer_ports_if_due(); };
   if (!context_.options.discovery_srv.empty()) scope_.spawn("discovery", discover());
   update_watches();
 
@@ -245,8 +246,7 @@ void Collector::follow_up() {
            (watch->answering() || (watch->has_url() && !watch->facts().pulse));
   }));
   if (membership_.has_new_answers()) update_watches();
-  if (peers_.update(facts_of(watches_.list()), steady_clock::now()))
-    scope_.spawn("peer ports", check_peer_ports());
+  check_peer_ports_if_due();
   read_peer_certificates();
   check_for_other_clusters();
 }
@@ -290,6 +290,11 @@ void Collector::check_for_successor() {
   membership_.start_over();
   alarms_.forget();
   update_watches();
+}
+
+void Collector::check_peer_ports_if_due() {
+  if (peers_.update(facts_of(watches_.list()), steady_clock::now()))
+    scope_.spawn("peer ports", check_peer_ports());
 }
 
 Task<> Collector::check_peer_ports() {

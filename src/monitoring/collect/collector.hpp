@@ -117,6 +117,7 @@ class Collector {
   Task<> check_hashes();
 
   void check_for_successor();
+  void check_peer_ports_if_due();
   Task<> check_peer_ports();
   void read_peer_certificates();
   void check_for_other_clusters();

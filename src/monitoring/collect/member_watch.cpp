@@ -189,7 +189,12 @@ Task<> MemberWatch::pulse() {
 
 void MemberWatch::check_path_if_slow() {
   if (needs_path_check(facts_, steady_clock::now()))
-    context_.scope.spawn("path check", shared_from_this(), check_path(context_.resolver, facts_));
+    context_.scope.spawn("path check", shared_from_this(), check_own_path());
+}
+
+Task<> MemberWatch::check_own_path() {
+  co_await check_path(context_.resolver, facts_);
+  context_.path_checked();
 }
 
 // Where Status needs the root role, only reads show that another member or cluster answers.

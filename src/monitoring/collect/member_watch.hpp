@@ -125,6 +125,7 @@ class MemberWatch : public std::enable_shared_from_this<MemberWatch> {
   Task<> read(MemberConnection::Ptr connection, etcd::Consistency consistency);
   Duration read_timeout() const;
   void check_path_if_slow();
+  Task<> check_own_path();
   Task<std::string> problem_with(std::string advertised);
 
   WatchContext& context_;

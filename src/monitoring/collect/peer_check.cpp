@@ -6,6 +6,7 @@
 #include "async/when_all.hpp"
 #include "collect/membership.hpp"
 #include "collect/peer_diagnosis.hpp"
+#include "model/slow_answer.hpp"
 
 namespace etcdmon::collect {
 
@@ -17,6 +18,8 @@ namespace {
 constexpr std::chrono::seconds kPeerCheckInterval{30};
 constexpr std::chrono::seconds kShortestPeerCheckInterval{5};
 constexpr std::chrono::seconds kPeerCheckTimeout{2};
+// Four times as long as the slowest member of a responsive cluster takes.
+constexpr std::chrono::seconds kTimeoutInResponsiveCluster{1};
 
 // A published port accepts connections whatever happens behind it.
 bool times_out_connecting(const MemberFacts& facts) {
@@ -30,6 +33,22 @@ bool times_out_connecting(const MemberFacts& facts) {
 bool is_slow_to_connect(const MemberFacts& facts) {
   return facts.connection.state == model::ConnectionFacts::State::kConnecting &&
          facts.connection.failures == 0 && facts.missed > 0 && !facts.fallback;
+}
+
+// A majority of the voters responds, and none of them is slow. So neither the cluster nor the way
+// to it explains why another member takes long.
+bool is_responsive(const std::vector<const MemberFacts*>& watched) {
+  int voters = 0;
+  int responding = 0;
+  for (const auto* facts : watched) {
+    if (facts->entry.id.none() || facts->entry.learner) continue;
+    ++voters;
+    const auto& pulse = facts->pulse;
+    if (!pulse || (pulse->error && pulse->error->cause != Cause::kNone)) continue;
+    if (pulse->rtt() >= model::kSlowAnswer) return false;
+    ++responding;
+  }
+  return 2 * responding > voters;
 }
 
 // etcd 3.6 also lists running members without a client URL, but their peers have heard from them.
@@ -68,13 +87,15 @@ void add_silent_target(const MemberFacts& facts, std::vector<PeerTarget>& target
        .endpoint = facts.endpoint,
        .peer_url = is_known ? entry.peer_urls.front() : guess_peer_url(facts.endpoint),
        .is_guessed = !is_known,
-       .has_served = facts.answers > 0});
+       .has_served = facts.answers > 0,
+       .is_connecting = is_slow_to_connect(facts)});
 }
 
-Task<std::vector<PeerAnswer>> ask_peer_ports(WatchContext& context, std::vector<std::string> urls) {
+Task<std::vector<PeerAnswer>> ask_peer_ports(WatchContext& context, std::vector<std::string> urls,
+                                             Duration timeout) {
   const auto& options = context.options;
   const auto tls = options.tls ? options.tls->options() : net::TlsOptions{};
-  const auto deadline = std::chrono::steady_clock::now() + kPeerCheckTimeout;
+  const auto deadline = std::chrono::steady_clock::now() + timeout;
   std::vector<Task<PeerAnswer>> requests;
   for (auto& url : urls) {
     // etcd would log an attempt without TLS.
@@ -100,7 +121,10 @@ std::vector<PeerTarget> find_peer_targets(const std::vector<const MemberFacts*>&
         {.member = entry.id, .name = entry.name, .peer_url = entry.peer_urls.front()});
   }
   for (const auto* facts : watched) {
-    if (times_out_connecting(*facts) && facts->path.round_trip) add_silent_target(*facts, targets);
+    const bool stands_out = is_slow_to_connect(*facts) && !facts->connection.last_up &&
+                            !facts->entry.id.none() && is_responsive(watched);
+    if ((times_out_connecting(*facts) || stands_out) && facts->path.round_trip)
+      add_silent_target(*facts, targets);
   }
   if (targets.size() > kMostPeerPorts) targets.resize(kMostPeerPorts);
   return targets;
@@ -125,9 +149,11 @@ Task<> PeerCheck::run(WatchContext& context, model::MembershipFacts list, bool i
   PeerRound round{.targets = asked_, .list = std::move(list), .is_answering = is_answering};
   std::vector<std::string> urls;
   for (const auto& target : round.targets) urls.push_back(target.peer_url);
-  round.answers = co_await ask_peer_ports(context, std::move(urls));
+  const bool is_early = std::ranges::all_of(round.targets, &PeerTarget::is_connecting);
+  const auto timeout = is_early ? kTimeoutInResponsiveCluster : kPeerCheckTimeout;
+  round.answers = co_await ask_peer_ports(context, std::move(urls), timeout);
   if (auto others = further_peer_urls(round); !others.empty()) {
-    auto answers = co_await ask_peer_ports(context, std::move(others));
+    auto answers = co_await ask_peer_ports(context, std::move(others), kPeerCheckTimeout);
     for (auto& answer : answers) round.answers.push_back(std::move(answer));
   }
   set_result(diagnose_peers(round, std::chrono::system_clock::now()));
@@ -164,11 +190,13 @@ void PeerCheck::add_other_clusters(const std::vector<const MemberFacts*>& watche
 }
 
 void PeerCheck::describe(model::Observation& observation) const {
-  // The findings are as old as the last pulse.
+  // The findings are as old as the last pulse. A member that is starting has until the dial
+  // timeout.
   const auto is_outdated = [&observation](const PeerFinding& finding) {
     return std::ranges::any_of(observation.members, [&finding](const MemberFacts& facts) {
-      return !facts.endpoint.empty() && facts.endpoint == finding.endpoint &&
-             !times_out_connecting(facts);
+      const bool applies =
+          times_out_connecting(facts) || (is_slow_to_connect(facts) && !finding.waits());
+      return !facts.endpoint.empty() && facts.endpoint == finding.endpoint && !applies;
     });
   };
   observation.peer_findings = findings_;
@@ -180,7 +208,7 @@ void PeerCheck::describe(model::Observation& observation) const {
   const auto lacks_finding = [&](const MemberFacts& facts) {
     if (times_out_connecting(facts) || is_slow_to_connect(facts)) {
       return (facts.path.round_trip || !facts.path.silent_at) &&
-             model::peer_finding_at(findings_, facts.endpoint) == nullptr;
+             model::peer_finding_at(observation.peer_findings, facts.endpoint) == nullptr;
     }
     if (!facts.endpoint.empty() || model::peer_finding_of(findings_, facts.entry.id) != nullptr)
       return false;

@@ -19,12 +19,14 @@ struct PeerTarget {
   std::string peer_url{};
   bool is_guessed = false;  ///< `peer_url` is the port after that of `endpoint`
   bool has_served = false;
+  bool is_connecting = false;  ///< its first connection has not reached the dial timeout yet
 
   bool operator==(const PeerTarget&) const = default;
 };
 
 /// The client ports that accept connections without completing a handshake, and the members that
-/// have never joined.
+/// have never joined. A client port has until the dial timeout, or only until its first missed
+/// pulse if the rest of the cluster responds quickly.
 std::vector<PeerTarget> find_peer_targets(const std::vector<const model::MemberFacts*>& watched);
 
 /// Costs nothing while there is no target. Otherwise it opens one connection to the peer port of

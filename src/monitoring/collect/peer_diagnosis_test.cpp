@@ -250,6 +250,70 @@ TEST(PeerCheck, AsksOnlyWhereAClientPortAcceptsAndStaysSilent) {
   }
 }
 
+// The first connection to the third member has missed a pulse, and is still being opened.
+model::Observation cluster_with_slow_connection() {
+  model::Observation seen;
+  for (int i = 1; i <= 3; ++i) {
+    auto& facts = seen.members.emplace_back(silent_endpoint(i));
+    facts.entry = peer_entry(i);
+    facts.connection = {.state = model::ConnectionFacts::State::kUp};
+    facts.pulse = model::ProbeOutcome{SteadyTime{}, SteadyTime{2ms}, std::nullopt};
+  }
+  auto& silent = seen.members.back();
+  silent.connection.state = model::ConnectionFacts::State::kConnecting;
+  silent.pulse->error = Error{ErrorCode::kDeadlineExceeded, "timed out", Cause::kTimeout};
+  silent.missed = 1;
+  return seen;
+}
+
+TEST(PeerCheck, AsksBeforeTheDialTimeoutOnlyIfTheRestOfTheClusterRespondsQuickly) {
+  using Members = std::vector<model::MemberFacts>;
+  const struct {
+    const char* name;
+    void (*change)(Members& members);
+    std::size_t targets;
+  } table[] = {
+      {"the others respond at once", [](Members&) {}, 1},
+      {"they refuse the login",
+       [](Members& all) { all[0].pulse->error = Error{ErrorCode::kPermissionDenied, "denied"}; },
+       1},
+      {"one of them is slow", [](Members& all) { all[0].pulse->finished += 300ms; }, 0},
+      {"no majority responds", [](Members& all) { all[0].pulse = all[2].pulse; }, 0},
+      {"a learner is no voter", [](Members& all) { all[0].entry.learner = true; }, 0},
+      {"its pulse is still running", [](Members& all) { all[2].missed = 0; }, 0},
+      {"its host is silent", [](Members& all) { all[2].path.round_trip.reset(); }, 0},
+      {"it was connected before", [](Members& all) { all[2].connection.last_up.emplace(); }, 0}};
+  for (const auto& row : table) {
+    auto members = cluster_with_slow_connection().members;
+    row.change(members);
+    EXPECT_EQ(find_peer_targets({&members[0], &members[1], &members[2]}).size(), row.targets)
+        << row.name;
+  }
+}
+
+TEST(PeerCheck, GivesAMemberThatIsStartingUntilTheDialTimeout) {
+  using enum model::PeerFinding::Sign;
+  for (const auto sign : {kSilent, kWaiting}) {
+    auto seen = cluster_with_slow_connection();
+    auto& silent = seen.members[2];
+    PeerCheck check;
+    ASSERT_TRUE(check.update({&seen.members[0], &seen.members[1], &silent}, SteadyTime{1h}));
+    check.set_result({{.member = silent.entry.id,
+                       .endpoint = silent.endpoint,
+                       .peer_url = address_of_peer(3),
+                       .sign = sign}});
+    check.describe(seen);
+    EXPECT_EQ(seen.awaits_peer_ports, sign == kWaiting);
+    EXPECT_EQ(model::peer_finding_at(seen.peer_findings, silent.endpoint) == nullptr,
+              sign == kWaiting);
+    silent.connection = silent_endpoint(3).connection;
+    check.describe(seen);
+    EXPECT_FALSE(seen.awaits_peer_ports);
+    EXPECT_TRUE(check.update({&seen.members[0], &seen.members[1], &silent}, SteadyTime{1h + 5s}))
+        << "it is asked again, with the full timeout";
+  }
+}
+
 TEST(PeerCheck, AsksOnceForAnUnstartedMemberAndItsEndpoint) {
   const auto endpoint = silent_endpoint(3);
   model::MemberFacts unstarted;

@@ -41,6 +41,8 @@ struct WatchContext {
   std::function<void(const std::string& url, const Error& error)> failed;
   /// Another request has shown a member at this address.
   std::function<void(const std::string& url, MemberId member)> seen{};
+  /// A TCP handshake with a member's host has ended, and its result is in the member's facts.
+  std::function<void()> path_checked = [] {};
 
   /// `options.monitoring` with the intervals that an overloaded monitor achieves.
   MonitoringOptions paced_monitoring() const {

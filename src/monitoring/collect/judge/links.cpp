@@ -308,7 +308,8 @@ void find_undecided(const JudgeInput& input, const MonitorMemory& monitor,
                                  is_active_for_all(input, members, members[i]);
     reach.undecided = is_still_active || (reach.worked_for_peers && has_no_witness);
     if (reach.undecided || reach.cause != Cause::kTimeout ||
-        input.now - *reach.down_since >= kPeersDecideWithin)
+        input.now - *reach.down_since >= kPeersDecideWithin ||
+        is_silent_everywhere(input, members, i))
       continue;
     reach.undecided = std::ranges::any_of(members, [&](const MemberMemory& peer) {
       return reports(peer) &&

@@ -40,6 +40,22 @@ bool do_requests_fail(const CheckContext& context, std::size_t i,
          (member.reach.takes_part() && context.quorum.has_quorum == false);
 }
 
+// All followers answer the same heartbeats, so another one shows that the leader has sent some.
+bool has_missed_heartbeats(const JudgeInput& input, const MemberMemory& leader, MemberId id) {
+  const auto& page = leader.page;
+  if (leader.answer.leader != leader.id || !reports_peers(input, leader) || page.samples.empty())
+    return false;
+  // A peer that has never sent anything has no counter.
+  const auto own = std::ranges::find(page.received, id, &ReceivedBytes::id);
+  const auto since =
+      std::max(own == page.received.end() ? page.samples.front().at : own->unchanged_since,
+               leader.answer.leader_since);
+  return page.at - since >= input.options.election_timeout &&
+         std::ranges::any_of(page.received, [since](const ReceivedBytes& other) {
+           return other.bytes > 0 && other.unchanged_since > since;
+         });
+}
+
 // The table: the first row that matches decides.
 State find_state(const CheckContext& context, std::size_t i,
                  const std::vector<model::Verdict>& verdicts) {
@@ -136,6 +152,18 @@ bool is_lost_by_peers(const JudgeInput& input, MemberMemories members, MemberId 
     if (!is_active(find_peer(peer.page.peers, id)) || misses_answers(facts, peer, id)) return true;
   }
   return false;
+}
+
+bool is_silent_everywhere(const JudgeInput& input, MemberMemories members, std::size_t subject) {
+  const auto& facts = *input.subjects[subject].facts;
+  const auto id = facts.entry.id;
+  const auto* const finding = model::peer_finding_of(input.observation.peer_findings, id);
+  if (finding == nullptr || finding->waits() || facts.answers > 0 || facts.fallback ||
+      !facts.pulse || facts.pulse->ok() ||
+      !only_host_answers(input, facts, facts.pulse->error->cause))
+    return false;
+  return std::ranges::any_of(
+      members, [&](const MemberMemory& peer) { return has_missed_heartbeats(input, peer, id); });
 }
 
 bool is_proven_down(const JudgeInput& input, MemberMemories members, const MemberMemory& member) {

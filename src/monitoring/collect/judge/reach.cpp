@@ -500,8 +500,9 @@ void judge_reach(const JudgeInput& input, std::span<MemberMemory> members, Monit
     recognise_stopped_container(input, members, facts, memory, results.back());
     discount_guessed_address(input, members, facts, results.back());
     const bool may_hang = facts.answers == 0 || memory.reach == Reach::kHung;
-    if (may_hang && is_unresponsive(results.back().reach) &&
-        only_host_answers(input, facts, results.back().cause))
+    const bool has_failed = is_unresponsive(results.back().reach) ||
+                            (results.back().silent && is_silent_everywhere(input, members, i));
+    if (may_hang && has_failed && only_host_answers(input, facts, results.back().cause))
       results.back().reach = Reach::kHung;
     recognise_start(input, members, i, results.back());
     if (facts.answers == 0 && is_unresponsive(results.back().reach) &&

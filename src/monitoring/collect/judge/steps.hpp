@@ -45,6 +45,10 @@ bool has_working_cluster_dns(const JudgeInput& input, const std::string& url);
 bool is_slow_for_all_peers(const JudgeInput& input, MemberMemories members, MemberId id);
 /// True if a member that has a leader reports that it has no contact with this one.
 bool is_lost_by_peers(const JudgeInput& input, MemberMemories members, MemberId id);
+/// Of a member that has never responded to this monitor: its host completes TCP handshakes, its
+/// peer port shows no running process, and the leader has not heard from it for an election
+/// timeout. That proves a hang without waiting for further pulses and pages.
+bool is_silent_everywhere(const JudgeInput& input, MemberMemories members, std::size_t subject);
 bool is_proven_down(const JudgeInput& input, MemberMemories members, const MemberMemory& member);
 bool receives_snapshot(const JudgeInput& input, MemberMemories members, MemberId id);
 

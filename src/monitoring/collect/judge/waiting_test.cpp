@@ -58,6 +58,45 @@ TEST(WaitingMember, IsNotCalledHung) {
   }
 }
 
+// Three missed pulses and two further pages are not needed if all other evidence agrees.
+TEST(FrozenMember, IsDownAsSoonAsTheLeaderAndItsPeerPortConfirmIt) {
+  using enum PeerFinding::Sign;
+  const struct {
+    const char* name;
+    std::optional<PeerFinding::Sign> sign;
+    void (*change)(TestCluster& cluster);
+    bool is_down;
+  } table[] = {
+      {"its peer port is silent", kSilent, [](TestCluster&) {}, true},
+      {"its peer port is closed to the monitor", kNone, [](TestCluster&) {}, true},
+      {"its peer port responds", kWaiting, [](TestCluster&) {}, false},
+      {"its peer port was not asked", std::nullopt, [](TestCluster&) {}, false},
+      {"the leader hears from it", kSilent,
+       [](TestCluster& cluster) { cluster["c"].mode = test::Mode::kBlackHoled; }, false},
+      {"the leader hears from nobody", kSilent,
+       [](TestCluster& cluster) { cluster["b"].disk_stuck = true; }, false},
+      {"the leader has no metrics", kSilent,
+       [](TestCluster& cluster) { cluster["a"].metrics = false; }, false},
+      {"etcd allows it more time", kSilent,
+       [](TestCluster& cluster) { cluster.options.election_timeout = std::chrono::seconds(5); },
+       false},
+      {"its host is silent", kSilent,
+       [](TestCluster& cluster) { cluster.observation.members[2].path = {}; }, false}};
+  for (const auto& row : table) {
+    SCOPED_TRACE(row.name);
+    TestCluster cluster(3);
+    cluster.counts_cut_peers_active = true;
+    cluster["c"].mode = test::Mode::kStopped;
+    cluster.observation.members[2].path = {std::chrono::milliseconds(1), SteadyTime::max(), {}};
+    if (row.sign) show_on_peer_port(cluster, "c", {.sign = *row.sign});
+    row.change(cluster);
+    cluster.run(4);
+    const auto& member = cluster.assessment.members[2];
+    EXPECT_EQ(member.state == model::State::kDown, row.is_down);
+    EXPECT_EQ(member.state.settled, row.is_down);
+  }
+}
+
 TEST(WaitingMember, IsNotOneThatWorksWithItsPeers) {
   TestCluster cluster(3);
   cluster["c"].mode = test::Mode::kBlackHoled;

@@ -134,6 +134,7 @@ struct CheckedCluster {
   app::SingleRun run;
   Duration election_allowance;  ///< is added to the default timeout
   CheckResult result;
+  SilenceTimer silences{};
 };
 
 // The default timeout suits etcd's default election timeout. Confirming a lost quorum may take two
@@ -179,14 +180,17 @@ Task<> check_cluster(CheckedCluster& cluster, alert::Thresholds limits,
   };
   monitor.start({});
   while (!cluster.run.is_complete(*monitor.view(), steady_clock::now()) &&
-         steady_clock::now() < deadline())
+         steady_clock::now() < deadline()) {
+    cluster.silences.update(monitor.view()->observation);
     co_await async::sleep_for(std::chrono::milliseconds(50));
+  }
   if (!monitor.view()->assessment.service.settled) monitor.doubt_health();
   monitor.set_rules(cluster.thresholds, cluster.run.final_rules(*monitor.view()));
   co_await wait_for_next_view(monitor);
   co_await std::move(find_filling);
   auto& result = cluster.result;
   take_view(*monitor.view(), monitor.rules(), limits, result);
+  cluster.silences.update(result.view.observation);
   if (auto names = missing_latencies(cluster.run.rules(), result); !names.empty()) {
     monitor.doubt_health(std::move(names));
     co_await wait_for_next_view(monitor);
@@ -219,8 +223,11 @@ Task<> check_all(CheckedClusters& checked, const app::Settings& settings,
                                                       checked.resolver, settings.clusters[i])));
   }
   co_await async::when_all(std::move(running));
-  for (auto& cluster : checked.clusters)
-    cluster.result.silent = co_await find_silent_servers(checked.resolver, cluster.monitor->view());
+  for (auto& cluster : checked.clusters) {
+    auto& silent = cluster.result.silent;
+    silent = co_await find_silent_servers(checked.resolver, cluster.monitor->view());
+    for (auto& server : silent) server.silent_for = cluster.silences.silence_of(server.url);
+  }
   loop.stop();
 }
 

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -72,11 +73,29 @@ struct SilentServer {
   std::string name{};
   /// The operating system accepts connections also for a process that hangs.
   bool accepts_connections = false;
+  std::string url{};
+  /// As far as this run has seen; it may have begun earlier. nullopt: unknown.
+  std::optional<std::chrono::seconds> silent_for{};
 };
 std::string describe(const SilentServer& server);
+/// As the end of a sentence: "has not responded for at least 2 s".
+std::string describe_silence(const SilentServer& server);
 /// Distinguishes an etcd that hangs from a host that is down: connects to each of them once, within
 /// two seconds. Without members that the others reach.
 Task<std::vector<SilentServer>> find_silent_servers(net::Resolver& resolver,
                                                     model::ClusterViewPtr view);
+
+/// Measures how long the requests to each server have been timing out.
+class SilenceTimer {
+ public:
+  /// Call it with each new view.
+  void update(const model::Observation& seen);
+  /// Until the last update. nullopt: less than a second, or the server responds.
+  std::optional<std::chrono::seconds> silence_of(const std::string& url) const;
+
+ private:
+  std::map<std::string, SteadyTime> first_unanswered_;  ///< by endpoint
+  SteadyTime now_;
+};
 
 }  // namespace etcdmon::cli

@@ -213,6 +213,11 @@ bool may_be_waiting(const SilentServer& server, const model::ClusterView& view) 
   return finding != nullptr && finding->sign != model::PeerFinding::Sign::kSilent;
 }
 
+bool is_reported_as_hung(const SilentServer& server, const model::ClusterView& view) {
+  const auto* const member = view.assessment.find_member(server.name);
+  return member != nullptr && member->reach == model::Reach::kHung;
+}
+
 std::string headline_sentences(const model::Headline& headline, const model::ClusterView& view) {
   return printable_line(with_times(fmt::format("{} {}", headline.text, headline.impact), headline,
                                    view.assessment.at.wall));
@@ -251,7 +256,11 @@ std::string check_text(const CheckResult& result, Detail detail) {
   out += detail == Detail::kAll ? check_state_line(view) + check_finding_lines(view)
                                 : findings_text(status, view.assessment.at.wall);
   for (const auto& server : result.silent) {
-    if (!may_be_waiting(server, view)) out += fmt::format("  {}\n", describe(server));
+    if (!may_be_waiting(server, view)) {
+      out += fmt::format("  {}\n", describe(server));
+    } else if (server.silent_for && is_reported_as_hung(server, view)) {
+      out += fmt::format("  {} {}.\n", printable_line(server.name), describe_silence(server));
+    }
   }
   for (const auto& sentence : exceeded_limit_sentences(result))
     out += fmt::format("  {}\n", sentence);
@@ -301,7 +310,9 @@ json check_json(const CheckResult& result) {
     out["info_alerts"].push_back(current_alert_json(*alert));
   for (const auto& server : result.silent)
     out["silent"].push_back(
-        {{"name", server.name}, {"accepts_connections", server.accepts_connections}});
+        {{"name", server.name},
+         {"accepts_connections", server.accepts_connections},
+         {"silent_seconds", server.silent_for ? json(server.silent_for->count()) : json()}});
   for (const auto& limit : result.limits) {
     if (limit.is_exceeded == true) out["exceeded_limits"].push_back("--" + limit.flag);
   }

@@ -277,6 +277,35 @@ TEST(CheckAsPlugin, HasTheStateAndExitCodeOfNagios) {
   }
 }
 
+TEST(SilenceTimer, CountsFromTheFirstOfTheRequestsThatTimedOutInARow) {
+  // One pulse a second: answered (a), refused (r) or timed out (t).
+  const std::pair<std::string_view, std::string_view> table[] = {
+      {"t", "does not respond"},
+      {"ttt", "has not responded for at least 2 s"},
+      {"tttatt", "has not responded for at least 1 s"},
+      {"rrtt", "has not responded for at least 1 s"},
+      {"ttta", "does not respond"}};
+  for (const auto& [pulses, text] : table) {
+    SilenceTimer timer;
+    model::Observation seen;
+    auto& member = seen.members.emplace_back();
+    member.endpoint = "http://m2:2379";
+    SteadyTime sent{1h};
+    for (const char pulse : pulses) {
+      member.pulse = model::ProbeOutcome{sent, sent + 900ms, std::nullopt};
+      if (pulse != 'a') {
+        member.pulse->error = Error{ErrorCode::kUnavailable, "failed",
+                                    pulse == 't' ? Cause::kTimeout : Cause::kRefused};
+      }
+      seen.at.steady = member.pulse->finished;
+      timer.update(seen);
+      sent += 1s;
+    }
+    EXPECT_EQ(describe_silence({.silent_for = timer.silence_of("m2:2379")}), text) << pulses;
+    EXPECT_EQ(timer.silence_of("m3:2379"), std::nullopt);
+  }
+}
+
 TEST(CheckAsPlugin, BeginsWithTheHeadlineOfAllOtherOutputs) {
   CheckScene scene;
   lose_members(scene, 1);

@@ -6,7 +6,9 @@
 
 #include "async/when_all.hpp"
 #include "base/printable_text.hpp"
+#include "base/units.hpp"
 #include "cli/status/check.hpp"
+#include "etcd/address_book.hpp"
 #include "net/endpoint.hpp"
 #include "net/stream.hpp"
 
@@ -40,7 +42,7 @@ std::vector<Target> find_targets(const model::ClusterView& view) {
 }
 
 Task<SilentServer> connect(net::Resolver& resolver, Target target) {
-  SilentServer server{.name = std::move(target.name)};
+  SilentServer server{.name = std::move(target.name), .url = target.url};
   auto endpoint = net::parse_endpoint(target.url);
   if (!endpoint) co_return server;
   endpoint->tls = false;  // a handshake needs an answer
@@ -54,11 +56,37 @@ Task<SilentServer> connect(net::Resolver& resolver, Target target) {
 }  // namespace
 
 std::string describe(const SilentServer& server) {
-  return fmt::format(
-      "{} {}", printable_line(server.name),
-      server.accepts_connections
-          ? "accepts connections but does not respond: its host is up, but etcd may be hung."
-          : "does not accept connections: its host is down, or the network is dropping them.");
+  const auto name = printable_line(server.name);
+  if (!server.accepts_connections)
+    return name +
+           " does not accept connections: its host is down, or the network is dropping them.";
+  return fmt::format("{} accepts connections but {}: its host is up, but etcd may be hung.", name,
+                     describe_silence(server));
+}
+
+std::string describe_silence(const SilentServer& server) {
+  if (!server.silent_for) return "does not respond";
+  return "has not responded for at least " + human_duration(*server.silent_for);
+}
+
+void SilenceTimer::update(const model::Observation& seen) {
+  now_ = seen.at.steady;
+  for (const auto& member : seen.members) {
+    const auto& pulse = member.pulse;
+    if (pulse && pulse->error && pulse->error->cause == Cause::kTimeout) {
+      first_unanswered_.try_emplace(member.endpoint, pulse->sent);
+    } else {
+      first_unanswered_.erase(member.endpoint);
+    }
+  }
+}
+
+std::optional<std::chrono::seconds> SilenceTimer::silence_of(const std::string& url) const {
+  for (const auto& [endpoint, since] : first_unanswered_) {
+    const auto silence = std::chrono::floor<std::chrono::seconds>(now_ - since);
+    if (etcd::same_authority(endpoint, url) && silence.count() > 0) return silence;
+  }
+  return std::nullopt;
 }
 
 Task<std::vector<SilentServer>> find_silent_servers(net::Resolver& resolver,
