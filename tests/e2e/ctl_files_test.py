@@ -237,6 +237,30 @@ class Files(CtlCase):
         self.ctl("du", "--file=", code=1, says="needs a path")
         self.ctl("du", "--file=none.db", code=1, says="no backups are configured")
 
+    def test_a_restore_leaves_a_whole_data_directory_or_nothing(self) -> None:
+        self.environment["PATH"] = f"{Path(self.version.etcd).parent}:{os.environ['PATH']}"
+        self.put({"/k": "a value to damage"})
+        self.save()
+        (self.folder / "bad.db").write_bytes((self.folder / "saved.db").read_bytes().replace(b"to damage", b"is broken"))
+
+        def entries(name: str) -> Optional[List[str]]:
+            return sorted(os.listdir(self.folder / name)) if (self.folder / name).exists() else None
+        for name, before, flags in (("new", None, ["--data-dir=new/"]), ("mounted", [], ["--data-dir=mounted"]), ("default.etcd", None, []),
+                                    ("a/b", None, ["--data-dir=a/b"]), ("split", None, ["--data-dir=split", "--wal-dir=wal"])):
+            with self.subTest(name):
+                if before is not None:
+                    (self.folder / name).mkdir()
+                refused = subprocess.run([MONITOR, "ctl", "snapshot", "restore", "bad.db", *flags], capture_output=True, text=True, cwd=self.folder,
+                                         env=self.environment)
+                self.assertEqual((refused.returncode, refused.stdout, entries(name)), (1, "", before))
+                self.assertRegex(refused.stderr, r"\AError: bad.db: damaged[^\n]*\n\Z")
+                self.ctl("snapshot", "restore", "saved.db", *flags, "--initial-cluster=x", code=1, says="The file is valid")
+                self.assertEqual(entries(name), before)
+                self.ctl("snapshot", "restore", "saved.db", *flags, says=f'"{name}/member/snap"')
+                self.assertEqual(entries(name), ["member"])
+                self.ctl("snapshot", "restore", "saved.db", *flags, code=1, says="data-dir")
+                self.assertEqual(self.ctl("get", "/k", f"--file={name}/member/snap/db"), "/k\na value to damage\n")
+
     def test_database_of_a_member(self) -> None:
         self.put({"/k": "value"})
         self.save()  # commits the database

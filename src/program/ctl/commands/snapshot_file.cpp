@@ -1,7 +1,10 @@
 // `ctl snapshot status` and `ctl snapshot restore`, which need no server.
 #include <chrono>
+#include <cstdio>
 #include <cstdlib>
 #include <filesystem>
+#include <future>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -12,7 +15,9 @@
 #include "async/subprocess.hpp"
 #include "ctl/command_line/command_table.hpp"
 #include "ctl/commands/commands.hpp"
+#include "ctl/files/staged_data_dir.hpp"
 #include "ctl/output/output_options.hpp"
+#include "os/file.hpp"
 #include "os/paths.hpp"
 #include "snapshot/files/database.hpp"
 #include "snapshot/files/snapshot_header.hpp"
@@ -47,31 +52,22 @@ std::string find_restore_program() {
   return !file.empty() && can_restore(file) ? file : std::string();
 }
 
-std::vector<std::string> restore_command(const std::string& program, const std::string& file,
-                                         const Request& request) {
-  // The checksum has been compared, or the user has asked not to compare it.
-  std::vector<std::string> words{program, "snapshot", "restore", file, "--skip-hash-check"};
+// `data_dir`: replaces that of the flags, unless it is empty.
+async::Subprocess::Options restore_command(const std::string& program, const std::string& file,
+                                           const FlagValues& flags, const std::string& data_dir) {
+  // This program compares the checksum, or the user has asked not to compare it.
+  async::Subprocess::Options options{
+      .argv = {program, "snapshot", "restore", file, "--skip-hash-check"}};
   for (const auto& flag : find_command_spec("snapshot restore")->flags) {
-    if (!request.flags.is_set(flag.name) || flag.name == "skip-hash-check") continue;
-    words.push_back(fmt::format("--{}={}", flag.name, request.flags.text(flag.name)));
+    const bool is_replaced =
+        flag.name == "skip-hash-check" || (flag.name == "data-dir" && !data_dir.empty());
+    if (flags.is_set(flag.name) && !is_replaced)
+      options.argv.push_back(fmt::format("--{}={}", flag.name, flags.text(flag.name)));
   }
-  return words;
-}
-
-Task<Result<async::ExitStatus>> run_to_end(Loop& loop, std::vector<std::string> words) {
-  async::Subprocess::Options options{.argv = std::move(words)};
+  if (!data_dir.empty()) options.argv.push_back("--data-dir=" + data_dir);
   options.in = async::Stdio::inherit();
   options.environment = {{"ETCDCTL_API", "3"}, {kRestoreMarker, "1"}};
-  auto child = async::Subprocess::start(loop.get_executor(), std::move(options));
-  if (!child) co_return std::move(child).error();
-  co_return co_await child->wait();
-}
-
-Exit run_restore(std::vector<std::string> words) {
-  Loop loop{1};
-  const auto status = run_on(loop, run_to_end(loop, std::move(words)));
-  if (!status) return failed(status.error());
-  return {static_cast<ExitCode>(status->code)};
+  return options;
 }
 
 // The tools up to 3.5 count every entry of every bucket, those from 3.6 on only existing keys,
@@ -107,6 +103,38 @@ Result<void> check_pages(std::string_view bytes, bool parses_entries) {
        [](std::string_view, std::string_view, std::string_view) { return Result<void>(); }});
 }
 
+Result<void> check_for_restore(const Request& request, std::string_view bytes) {
+  const auto& path = request.arguments[0];
+  const bool skips_hash = request.flags.on("skip-hash-check");
+  if (const auto intact = check_pages(bytes, skips_hash); !intact)
+    return with_context(intact.error(), path);
+  if (skips_hash) return {};
+  const auto kind = snapshot::check_database(bytes);
+  if (!kind) return with_context(kind.error(), path);
+  if (*kind == snapshot::DatabaseKind::kSnapshot) return {};
+  return Error{ErrorCode::kFailedPrecondition,
+               fmt::format("{} has no checksum; if it was copied from a data directory, use "
+                           "--skip-hash-check",
+                           path)};
+}
+
+// nullopt: etcd's tool must write to the final place, or refuse it in its own words.
+std::optional<StagedDataDir> stage_restore(const FlagValues& flags) {
+  // A write-ahead log on another disk cannot be moved into place together with the database.
+  if (!flags.text("wal-dir").empty()) return std::nullopt;
+  const auto data_dir = flags.text("data-dir");
+  return StagedDataDir::make(data_dir.empty() ? flags.text("name") + ".etcd" : data_dir);
+}
+
+// The tool's messages are held back: it may report a success for a file that proves to be damaged.
+void print_held_back(const std::filesystem::path& file, const StagedDataDir& stage,
+                     std::FILE* stream) {
+  constexpr std::size_t kMostBytes = 16U << 20U;
+  const auto opened = os::File::open(file);
+  if (opened)
+    fmt::print(stream, "{}", stage.with_final_paths(opened->read_to_end(kMostBytes).value_or("")));
+}
+
 // For a file without a checksum.
 bool is_truncated_snapshot(const std::string& path, std::string_view bytes, std::int64_t size) {
   std::error_code ignored;
@@ -124,9 +152,11 @@ Exit run_snapshot_status(const Request& request, Printer& printer) {
   if (!file) return failed(file.error());
   const auto compat = parse_compat(request.flags.text("compat"));
   if (!compat) return failed(compat.error());
+  // The SHA-256 takes longer than everything else, so it has a thread of its own.
+  auto checking = std::async(std::launch::async, &snapshot::check_database, file->mapping.bytes());
   const auto contents = snapshot::read_snapshot(file->mapping.bytes());
   if (!contents) return failed(with_context(contents.error(), request.arguments[0]));
-  const auto kind = snapshot::check_database(file->mapping.bytes());
+  const auto kind = checking.get();
   if (!kind) return failed(with_context(kind.error(), request.arguments[0]));
   if (*kind == snapshot::DatabaseKind::kMember) {
     const auto& path = request.arguments[0];
@@ -138,7 +168,8 @@ Exit run_snapshot_status(const Request& request, Printer& printer) {
   return printed(printer);
 }
 
-// Checks the file, and leaves the restore itself to etcd's own tool.
+// Leaves the restore itself to etcd's own tool. If that can write to a temporary place, it runs
+// while the file is checked.
 Exit run_snapshot_restore(const Request& request, Printer& /*printer*/) {
   if (request.arguments.size() != 1) {
     return bad_arguments("snapshot restore requires exactly one argument");
@@ -149,27 +180,37 @@ Exit run_snapshot_restore(const Request& request, Printer& /*printer*/) {
   }
   const auto file = map_snapshot_argument(request.arguments[0]);
   if (!file) return failed(file.error());
-  if (const auto intact = check_pages(file->mapping.bytes(), flags.on("skip-hash-check")); !intact)
-    return failed(with_context(intact.error(), request.arguments[0]));
-  if (!flags.on("skip-hash-check")) {
-    const auto kind = snapshot::check_database(file->mapping.bytes());
-    if (!kind) return failed(with_context(kind.error(), request.arguments[0]));
-    if (*kind == snapshot::DatabaseKind::kMember) {
-      return failed({ErrorCode::kFailedPrecondition,
-                     fmt::format("{} has no checksum; if it was copied from a data directory, use "
-                                 "--skip-hash-check",
-                                 request.arguments[0])});
-    }
-  }
   const auto program = find_restore_program();
+  const auto& source = file->unpacked ? *file->unpacked : request.arguments[0];
+  auto stage = program.empty() ? std::nullopt : stage_restore(flags);
+  Loop loop{1};
+  std::optional<Result<async::Subprocess>> tool;
+  if (stage) {
+    auto command = restore_command(program, source, flags, stage->path().string());
+    command.out = async::Stdio::file(stage->temporary_file("out").string());
+    command.err = async::Stdio::file(stage->temporary_file("err").string());
+    tool = async::Subprocess::start(loop.get_executor(), std::move(command));
+  }
+  if (const auto valid = check_for_restore(request, file->mapping.bytes()); !valid)
+    return failed(valid.error());
   if (program.empty()) {
     return failed({ErrorCode::kUnavailable,
                    "the file is valid, but to restore it, etcdutl (etcd 3.5 and later) or etcdctl "
                    "3.4 or 3.5 must be in PATH"});
   }
   fmt::print(stderr, "The file is valid. Restoring it with {}.\n", program);
-  return run_restore(
-      restore_command(program, file->unpacked ? *file->unpacked : request.arguments[0], request));
+  if (!tool)
+    tool =
+        async::Subprocess::start(loop.get_executor(), restore_command(program, source, flags, {}));
+  if (!*tool) return failed(tool->error());
+  const auto status = run_on(loop, (*tool)->wait());
+  if (stage) {
+    print_held_back(stage->temporary_file("out"), *stage, stdout);
+    print_held_back(stage->temporary_file("err"), *stage, stderr);
+  }
+  if (!stage || !status.ok()) return {static_cast<ExitCode>(status.code)};
+  const auto committed = stage->commit();
+  return committed ? Exit{} : failed(committed.error());
 }
 
 }  // namespace etcdmon::ctl
