@@ -6,10 +6,7 @@
 #include <string_view>
 
 #include "ctl/output/output_options.hpp"
-
-namespace etcdmon::wire {
-class KeyValue;
-}  // namespace etcdmon::wire
+#include "snapshot/key_log.hpp"
 
 namespace etcdmon::ctl {
 
@@ -22,8 +19,8 @@ enum class CompareMode : std::uint8_t {
 /// A key in both places; null: the key does not exist there.
 struct KeyPair {
   std::string_view key{};
-  const wire::KeyValue* first = nullptr;
-  const wire::KeyValue* second = nullptr;
+  const snapshot::KeyEntry* first = nullptr;
+  const snapshot::KeyEntry* second = nullptr;
 };
 
 /// Describes the difference without printing values: `~ "/a"  value (5 B, 6 B), version (1, 2)`, or

@@ -2,18 +2,11 @@
 
 #include <gtest/gtest.h>
 
-#include "wire/rpc.pb.h"
-
 namespace etcdmon::ctl {
 namespace {
 
-wire::KeyValue stored(const std::string& value, std::int64_t revision) {
-  wire::KeyValue kv;
-  kv.set_value(value);
-  kv.set_mod_revision(revision);
-  kv.set_create_revision(2);
-  kv.set_version(revision);
-  return kv;
+snapshot::KeyEntry stored(std::string_view value, std::int64_t revision) {
+  return {.value = value, .revision = revision, .create_revision = 2, .version = revision};
 }
 
 TEST(KeyDifference, IsDescribedWithoutValues) {
@@ -21,8 +14,8 @@ TEST(KeyDifference, IsDescribedWithoutValues) {
   const auto later = stored("123456", 9);
   const auto same_later = stored("12345", 9);
   const struct {
-    const wire::KeyValue* first;
-    const wire::KeyValue* second;
+    const snapshot::KeyEntry* first;
+    const snapshot::KeyEntry* second;
     CompareMode mode;
     const char* text;
   } cases[] = {

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <array>
 #include <functional>
+#include <future>
 #include <optional>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 
@@ -42,49 +44,111 @@ Exit file_with_other_cluster(const FlagValues& flags) {
 /// Iterates over the keys of one cluster, member or file, with one page in memory.
 class KeyCursor {
  public:
-  KeyCursor(std::string name, etcd::ClusterConnection& connection, etcd::GetOptions options)
-      : name_(std::move(name)),
-        prefix_(options.range.is_all() ? 0 : options.range.key.size()),
-        revision_(options.revision),
-        pages_(connection, std::move(options), kSmallPageBytes),
-        source_{&connection} {}
-  KeyCursor(const recovery::DatabaseFile& file, etcd::GetOptions options)
-      : name_(file.name),
-        prefix_(options.range.is_all() ? 0 : options.range.key.size()),
-        revision_(options.revision),
-        pages_(file, std::move(options)) {}
+  KeyCursor(const KeyCursor&) = delete;
+  KeyCursor& operator=(const KeyCursor&) = delete;
+  virtual ~KeyCursor() = default;
 
   const std::string& name() const { return name_; }
   std::int64_t revision() const { return revision_; }
   /// nullptr at the end of the page.
-  const wire::KeyValue* current() const {
-    return at_ < page_.kvs_size() ? &page_.kvs(at_) : nullptr;
-  }
-  bool is_at_end() const { return current() == nullptr && pages_.done(); }
+  const snapshot::KeyEntry* current() const { return at_ < page_.size() ? &page_[at_] : nullptr; }
+  bool is_at_end() const { return current() == nullptr && is_last_page_; }
   /// The current key without the prefix, which may differ between the two sides.
-  std::string_view suffix() const { return std::string_view(current()->key()).substr(prefix_); }
+  std::string_view suffix() const { return current()->key.substr(prefix_); }
   void advance() { ++at_; }
 
   Task<Result<void>> load_page(Deadline deadline, ReadThrottle& throttle) {
-    const auto requested = std::chrono::steady_clock::now();
-    auto page = co_await pages_.next(deadline);
-    if (!page) co_return with_context(std::move(page).error(), name_);
-    page_ = *std::move(page);
+    page_.clear();
     at_ = 0;
-    if (revision_ == 0) revision_ = page_.header().revision();
-    if (source_.connection != nullptr)
-      co_await throttle.pause_after(page_, requested, pages_.requests(), source_);
+    auto read = co_await read_page(page_, deadline, throttle);
+    if (!read) co_return with_context(std::move(read).error(), name_);
+    if (revision_ == 0) revision_ = read->revision;
+    is_last_page_ = read->is_last;
     co_return Result<void>{};
   }
 
+ protected:
+  struct PageHeader {
+    std::int64_t revision = 0;  ///< the newest one of the source
+    bool is_last = false;
+  };
+
+  KeyCursor(std::string name, const etcd::GetOptions& options)
+      : name_(std::move(name)),
+        prefix_(options.range.is_all() ? 0 : options.range.key.size()),
+        revision_(options.revision) {}
+
  private:
+  /// The entries are views, which must stay valid until the next call.
+  virtual Task<Result<PageHeader>> read_page(std::vector<snapshot::KeyEntry>& entries,
+                                             Deadline deadline, ReadThrottle& throttle) = 0;
+
   std::string name_;
   std::size_t prefix_;
   std::int64_t revision_;  ///< 0 until the first page is loaded
+  std::vector<snapshot::KeyEntry> page_{};
+  std::size_t at_ = 0;
+  bool is_last_page_ = false;
+};
+
+class ClusterCursor final : public KeyCursor {
+ public:
+  ClusterCursor(std::string name, etcd::ClusterConnection& connection,
+                const etcd::GetOptions& options)
+      : KeyCursor(std::move(name), options),
+        pages_(connection, options, kSmallPageBytes),
+        source_{&connection} {}
+
+ private:
+  Task<Result<PageHeader>> read_page(std::vector<snapshot::KeyEntry>& entries, Deadline deadline,
+                                     ReadThrottle& throttle) override {
+    const auto requested = std::chrono::steady_clock::now();
+    auto page = co_await pages_.next(deadline);
+    if (!page) co_return std::move(page).error();
+    response_ = *std::move(page);
+    co_await throttle.pause_after(response_, requested, pages_.requests(), source_);
+    for (const auto& kv : response_.kvs()) {
+      entries.push_back({.key = kv.key(),
+                         .value = kv.value(),
+                         .revision = kv.mod_revision(),
+                         .create_revision = kv.create_revision(),
+                         .version = kv.version(),
+                         .lease = kv.lease()});
+    }
+    co_return PageHeader{response_.header().revision(), pages_.done()};
+  }
+
   KeyPages pages_;
-  PacedSource source_{};  ///< without a connection for a file
-  wire::RangeResponse page_{};
-  int at_ = 0;
+  PacedSource source_;
+  wire::RangeResponse response_{};
+};
+
+/// Sorts the keys on another thread, from its construction on, and never copies them.
+class FileCursor final : public KeyCursor {
+ public:
+  FileCursor(const recovery::DatabaseFile& file, const etcd::GetOptions& options)
+      : KeyCursor(file.name, options),
+        file_(file),
+        sorting_(std::async(std::launch::async, &find_file_keys, std::cref(file), options)) {}
+
+ private:
+  Task<Result<PageHeader>> read_page(std::vector<snapshot::KeyEntry>& entries,
+                                     Deadline /*deadline*/, ReadThrottle& /*throttle*/) override {
+    constexpr std::size_t kPageKeys = 1'000;
+    if (sorting_.valid()) {
+      auto sorted = sorting_.get();
+      if (!sorted) co_return std::move(sorted).error();
+      positions_ = std::move(sorted->positions);
+    }
+    while (entries.size() < kPageKeys && returned_ < positions_.size())
+      entries.push_back(file_.log.at(positions_[returned_++]));
+    co_return PageHeader{file_.log.revision(), returned_ == positions_.size()};
+  }
+
+  const recovery::DatabaseFile& file_;
+  std::future<Result<FileKeys>> sorting_;
+  std::vector<snapshot::KeyLog::Position> positions_{};
+  std::size_t returned_ = 0;
 };
 
 struct DiffCounts {
@@ -132,8 +196,8 @@ class KeyComparison {
                       : second_.current() == nullptr ? -1
                                                      : first_.suffix().compare(second_.suffix());
     KeyPair pair;
-    if (order <= 0) pair = {first_.current()->key(), first_.current(), nullptr};
-    if (order > 0) pair.key = second_.current()->key();
+    if (order <= 0) pair = {first_.current()->key, first_.current(), nullptr};
+    if (order > 0) pair.key = second_.current()->key;
     if (order >= 0) pair.second = second_.current();
     if (!filter_ || filter_(pair.key)) {
       const auto line = describe_difference(pair, mode_, format_);
@@ -170,9 +234,9 @@ Task<Exit> diff_clusters(CommandContext& context, const Request& request, Format
   const auto prefix = flags.text("prefix");
   const auto dest_prefix = flags.is_set("dest-prefix") ? flags.text("dest-prefix") : prefix;
   const auto source = co_await connect_to_follower(context);
-  KeyCursor first(source.name, *source.connection, {.range = etcd::KeyRange::prefix(prefix)});
-  KeyCursor second(request.arguments[0], **destination,
-                   {.range = etcd::KeyRange::prefix(dest_prefix)});
+  ClusterCursor first(source.name, *source.connection, {.range = etcd::KeyRange::prefix(prefix)});
+  ClusterCursor second(request.arguments[0], **destination,
+                       {.range = etcd::KeyRange::prefix(dest_prefix)});
   ReadThrottle throttle(context, flags);
   KeyComparison comparison(first, second, CompareMode::kValue, format, printer);
   const auto counts = co_await comparison.run(context, throttle);
@@ -205,11 +269,14 @@ Task<Exit> diff_file(CommandContext& context, const Request& request, Format for
   if (!target) co_return target.error();
   const auto keys = target->keys();
   const auto& range = keys.range;
+  FileCursor file(*request.file,
+                  {.range = range, .revision = std::max<std::int64_t>(0, flags.number("rev"))});
   const auto member = co_await connect_to_follower(context);
-  KeyCursor file(*request.file,
-                 {.range = range, .revision = std::max<std::int64_t>(0, flags.number("rev"))});
-  KeyCursor cluster(member.name, *member.connection, {.range = range});
+  ClusterCursor cluster(member.name, *member.connection, {.range = range});
   ReadThrottle throttle(context, flags);
+  // The member works on its first page while the keys of the file are sorted.
+  const auto loaded = co_await cluster.load_page(context.deadline(), throttle);
+  if (!loaded) co_return diff_failed(loaded.error());
   KeyComparison comparison(file, cluster, CompareMode::kValue, format, printer);
   comparison.set_filter(keys.filter);
   const auto counts = co_await comparison.run(context, throttle);
@@ -286,8 +353,8 @@ Task<Exit> diff_members(CommandContext& context, const FlagValues& flags, Format
     }
     const etcd::GetOptions options{
         .range = range, .revision = revision, .consistency = etcd::Consistency::kSerializable};
-    KeyCursor first(members[0].endpoint.name, *members[0].endpoint.connection, options);
-    KeyCursor second(members[i].endpoint.name, *members[i].endpoint.connection, options);
+    ClusterCursor first(members[0].endpoint.name, *members[0].endpoint.connection, options);
+    ClusterCursor second(members[i].endpoint.name, *members[i].endpoint.connection, options);
     KeyComparison comparison(first, second, CompareMode::kAllFields, format, printer);
     const auto counts = co_await comparison.run(context, throttle);
     if (!counts) co_return diff_failed(counts.error());

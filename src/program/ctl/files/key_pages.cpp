@@ -57,6 +57,38 @@ wire::KeyValue to_key_value(const snapshot::KeyEntry& entry) {
   return kv;
 }
 
+Result<FileKeys> find_file_keys(const recovery::DatabaseFile& file,
+                                const etcd::GetOptions& options) {
+  const auto& log = file.log;
+  ETCDMON_TRY(auto keys, log.keys_at(options.range, options.revision));
+  const auto count = std::ssize(keys);
+  // Each entry is parsed once here, and not for each comparison.
+  std::vector<FoundKey> found;
+  if (options.count_only) keys.clear();
+  found.reserve(keys.size());
+  for (const auto position : keys) {
+    const auto entry = log.at(position);
+    if (passes_revision_filters(entry, options)) found.push_back({entry.key, position});
+  }
+  const auto is_before = [&](const FoundKey& a, const FoundKey& b) {
+    const auto order =
+        options.sort_by == etcd::SortBy::kKey
+            ? a.key <=> b.key
+            : compare_entries(log.at(a.position), log.at(b.position), options.sort_by);
+    if (std::is_eq(order)) return a.key < b.key;
+    return std::is_lt(order) != (options.order == etcd::Order::kDescending);
+  };
+  const bool more = options.limit > 0 && std::ssize(found) > options.limit;
+  if (more) {
+    std::nth_element(found.begin(), found.begin() + options.limit, found.end(), is_before);
+    found.resize(static_cast<std::size_t>(options.limit));
+  }
+  std::sort(found.begin(), found.end(), is_before);
+  keys.resize(found.size());
+  std::ranges::transform(found, keys.begin(), &FoundKey::position);
+  return FileKeys{std::move(keys), count, more};
+}
+
 KeyPages::KeyPages(etcd::ClusterConnection& connection, etcd::GetOptions options,
                    std::size_t page_bytes)
     : cluster_(std::in_place, connection, std::move(options), page_bytes) {}
@@ -71,52 +103,20 @@ Task<Result<wire::RangeResponse>> KeyPages::next(Deadline deadline) {
   co_return std::move(*page).value_or(wire::RangeResponse());
 }
 
-Result<void> KeyPages::find_in_file() {
-  const auto& log = file_->log;
-  ETCDMON_TRY(auto keys, log.keys_at(options_.range, options_.revision));
-  count_ = std::ssize(keys);
-  // Each entry is parsed once here, and not for each comparison.
-  std::vector<FoundKey> found;
-  if (options_.count_only) keys.clear();
-  found.reserve(keys.size());
-  for (const auto position : keys) {
-    const auto entry = log.at(position);
-    if (passes_revision_filters(entry, options_)) found.push_back({entry.key, position});
-  }
-  const auto is_before = [&](const FoundKey& a, const FoundKey& b) {
-    const auto order =
-        options_.sort_by == etcd::SortBy::kKey
-            ? a.key <=> b.key
-            : compare_entries(log.at(a.position), log.at(b.position), options_.sort_by);
-    if (std::is_eq(order)) return a.key < b.key;
-    return std::is_lt(order) != (options_.order == etcd::Order::kDescending);
-  };
-  more_ = options_.limit > 0 && std::ssize(found) > options_.limit;
-  if (more_) {
-    std::nth_element(found.begin(), found.begin() + options_.limit, found.end(), is_before);
-    found.resize(static_cast<std::size_t>(options_.limit));
-  }
-  std::sort(found.begin(), found.end(), is_before);
-  keys.resize(found.size());
-  std::ranges::transform(found, keys.begin(), &FoundKey::position);
-  keys_ = std::move(keys);
-  return {};
-}
-
 Result<wire::RangeResponse> KeyPages::next_in_file() {
   if (!keys_) {
-    if (auto found = find_in_file(); !found) return std::move(found).error();
+    ETCDMON_TRY(keys_, find_file_keys(*file_, options_));
   }
   wire::RangeResponse page;
   page.mutable_header()->set_revision(file_->log.revision());
-  page.set_count(count_);
+  page.set_count(keys_->count);
   for (std::size_t bytes = 0; bytes < kFilePageBytes && !done();) {
-    auto entry = file_->log.at((*keys_)[returned_++]);
+    auto entry = file_->log.at(keys_->positions[returned_++]);
     if (options_.keys_only) entry.value = {};
     *page.add_kvs() = to_key_value(entry);
     bytes += entry.key.size() + entry.value.size();
   }
-  page.set_more(more_ || !done());
+  page.set_more(keys_->more || !done());
   return page;
 }
 

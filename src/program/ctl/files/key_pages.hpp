@@ -19,6 +19,16 @@ struct DatabaseFile;
 
 namespace etcdmon::ctl {
 
+/// The keys of a file that a request selects.
+struct FileKeys {
+  std::vector<snapshot::KeyLog::Position> positions{};  ///< in the requested order
+  std::int64_t count = 0;                               ///< of the range, without limit and filters
+  bool more = false;                                    ///< the limit has left some out
+};
+/// Threads: any. Errors: those of KeyLog.
+Result<FileKeys> find_file_keys(const recovery::DatabaseFile& file,
+                                const etcd::GetOptions& options);
+
 /// A file answers as a member with the same data would, with all options of a request.
 ///
 /// Lifetime: the connection or the file must outlive it.
@@ -31,21 +41,20 @@ class KeyPages {
 
   /// Call it until done(). There is at least one page.
   Task<Result<wire::RangeResponse>> next(Deadline deadline);
-  bool done() const { return cluster_ ? cluster_->done() : keys_ && returned_ == keys_->size(); }
+  bool done() const {
+    return cluster_ ? cluster_->done() : keys_ && returned_ == keys_->positions.size();
+  }
   /// As RangePages::requests(); 0 for a file.
   std::int64_t requests() const { return cluster_ ? cluster_->requests() : 0; }
 
  private:
-  Result<void> find_in_file();
   Result<wire::RangeResponse> next_in_file();
 
   std::optional<etcd::RangePages> cluster_;
   const recovery::DatabaseFile* file_ = nullptr;
   etcd::GetOptions options_;
-  std::optional<std::vector<snapshot::KeyLog::Position>> keys_;  ///< to return, in order
+  std::optional<FileKeys> keys_;
   std::size_t returned_ = 0;
-  std::int64_t count_ = 0;  ///< of the range, without limit and filters
-  bool more_ = false;
 };
 
 /// Copies key and value.
