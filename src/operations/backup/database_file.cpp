@@ -2,6 +2,7 @@
 
 #include <filesystem>
 #include <fstream>
+#include <future>
 #include <iterator>
 #include <utility>
 
@@ -58,9 +59,11 @@ Result<DatabaseFile> read_database_file(const std::string& path, Accept accept,
     if (const auto prefix = kubernetes_prefix(key); !prefix.empty()) ++by_prefix[prefix];
     if (has_lease || is_transient_object(key)) ++transient_keys;
   };
+  // With many revisions, reading the keys takes about as long as the SHA-256.
+  auto hashing = std::async(std::launch::async, &snapshot::hash_database, file.bytes());
   auto contents = snapshot::read_snapshot_keys(file.bytes(), add_key);
   if (!contents) return with_context(std::move(contents).error(), path);
-  auto hashed = snapshot::hash_database(file.bytes());
+  auto hashed = hashing.get();
   if (!hashed) return with_context(hashed.error(), path);
   const bool has_checksum = hashed->kind == snapshot::DatabaseKind::kSnapshot;
   if (!has_checksum && accept == Accept::kSnapshot)

@@ -48,10 +48,11 @@ class UnfinishedSnapshot {
  private:
   Result<void> append(std::string_view bytes) {
     if (stop_) return Error{ErrorCode::kCancelled, "interrupted"};
-    bytes_ += bytes.size();
+    // The disk works while the next pages are computed, and not only in the final sync.
     const auto error = snapshot::is_nearly_full(directory_)
                            ? make_error_code(std::errc::no_space_on_device)
-                           : file_->file().write(bytes);
+                           : os::append_uncached(file_->file(), bytes_, bytes);
+    bytes_ += bytes.size();
     return error ? file_error("writing to", directory_, error) : Result<void>();
   }
 
