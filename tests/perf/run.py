@@ -37,7 +37,7 @@ NUMBERS = {
     "parse": (parse.measure, "reading a page, hot"),
     "calls": (calls.measure, "unary gRPC calls, against h2load"),
     "ctl": (ctl.measure, "`ctl` against etcdctl: one key, a million keys, a snapshot"),
-    "emergency": (emergency.measure, "`undelete`, `du`, `diff`, `member list`, `backup fetch` and `snapshot restore`, against what they should cost"),
+    "emergency": (emergency.measure, "`undelete`, `du`, `diff`, `member list`, `check`, `backup fetch`, and `snapshot status` and `restore`, against what they should cost"),
     "read_pace": (read_pace.measure, "the p99 of a loaded cluster while `ctl du` reads at its own pace, against a fixed rate"),
     "files": (files.measure, "`ctl get --file` and `du --file` on 2 GB and a tenth of it, against etcdutl"),
     "change_log": (change_log.measure, "what the capture of changes costs a follower at 1,000 writes a second, and the monitor's host"),

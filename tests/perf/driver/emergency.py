@@ -22,6 +22,7 @@ from .report import Section
 
 OTHER_VALUE_BYTES = 10_000
 SMALL_KEYS, OBJECTS = 60_000, 4_000
+SNAPSHOT_KEYS, SNAPSHOT_VALUE_BYTES = 300_000, 1_200
 Pairs = List[Tuple[str, str]]
 
 
@@ -31,7 +32,7 @@ class Cost:
     user_cpu: float
 
 
-def cost_of(argv: Sequence[str], **variables: str) -> Cost:
+def cost_of(argv: Sequence[str], code: int = 0, **variables: str) -> Cost:
     """Of a whole process and its children, whose output is discarded. Popen's own fork takes longer than some of these commands."""
     with tempfile.TemporaryFile() as errors:
         files = [*((os.POSIX_SPAWN_OPEN, fd, os.devnull, os.O_RDWR, 0) for fd in (0, 1)), (os.POSIX_SPAWN_DUP2, errors.fileno(), 2)]
@@ -39,7 +40,7 @@ def cost_of(argv: Sequence[str], **variables: str) -> Cost:
         began = time.monotonic()
         _, status, usage = os.wait4(os.posix_spawn(argv[0], argv, environment, file_actions=files), 0)
         took = time.monotonic() - began
-        if status != 0:
+        if os.waitstatus_to_exitcode(status) != code:
             errors.seek(0)
             raise OSError(f"{' '.join(argv)}: {errors.read().decode(errors='replace').strip()[-300:]}")
     return Cost(took, usage.ru_utime)
@@ -123,8 +124,8 @@ def measure_reads(section: Section, cluster: etcds.Cluster, keys: int, rounds: i
     put_all(cluster, [(f"/app/items/{number:06}", "v" * 100) for number in range(keys)])
     saved = cluster.folder / "saved.db"
     must(ours(cluster, "snapshot", "save", str(saved)))
-    for name, words in (("du", ["du"]), ("diff --file", ["diff", f"--file={saved}"])):
-        add_ratio(section, f"`ctl {name}` of {keys:,} keys on an idle cluster, time ÷ `etcdctl get \"\" --prefix`", 1, rounds,
+    for name, words, goal in (("du", ["du"], 1), ("diff --file", ["diff", f"--file={saved}"], 0.5)):
+        add_ratio(section, f"`ctl {name}` of {keys:,} keys on an idle cluster, time ÷ `etcdctl get \"\" --prefix`", goal, rounds,
                   lambda words=words: cost_of(ours(cluster, *words)).seconds, lambda: cost_of(theirs(cluster, "get", "", "--prefix")).seconds)
 
 
@@ -140,10 +141,14 @@ def measure_frozen(section: Section, cluster: etcds.Cluster, rounds: int) -> Non
               lambda: cost_of([cluster.version.etcdctl, endpoints, "member", "list"]).seconds)
     added = Spread([cost_of(listing).seconds - healthy.median for _ in range(rounds)])
     section.row("`member list` with a frozen member, time beyond that on a healthy cluster", "≤ 1 s", added.text(2, "s"), round(added.median, 1) <= 1)
+    working = f"--endpoints={cluster.url(leader)}"
+    add_ratio(section, "`check` with a frozen member, time ÷ `etcdctl endpoint health --cluster`", 0.5, rounds,
+              lambda: cost_of([tool("etcd-monitor"), "check", working], code=1).seconds,
+              lambda: cost_of([cluster.version.etcdctl, working, "endpoint", "health", "--cluster"], code=1).seconds)
 
 
-def measure_backups(section: Section, cluster: etcds.Cluster, etcdutl: Path, rounds: int) -> None:
-    stored, restored = cluster.folder / "backups", cluster.folder / "restored"
+def measure_backups(section: Section, cluster: etcds.Cluster, rounds: int) -> None:
+    stored = cluster.folder / "backups"
     place = [f"--backup-directory={stored}", "--cluster-name=perf"]
     must([tool("etcd-monitor"), "backup", "now", f"--endpoints={cluster.urls}", *place])
     file = str(next(stored.rglob("*.db")))
@@ -151,11 +156,23 @@ def measure_backups(section: Section, cluster: etcds.Cluster, etcdutl: Path, rou
               lambda: cost_of([tool("etcd-monitor"), "backup", "fetch", *place]).seconds,
               lambda: cost_of([tool("cat"), file]).seconds + cost_of([tool("openssl"), "dgst", "-sha256", file]).seconds)
 
-    def restore(*program: str) -> float:
+
+def measure_snapshot(section: Section, cluster: etcds.Cluster, etcdutl: Path, keys: int, rounds: int) -> None:
+    put_all(cluster, [(f"/app/{number:06}", "v" * SNAPSHOT_VALUE_BYTES) for number in range(keys)])
+    file, restored = str(cluster.folder / "saved.db"), cluster.folder / "restored"
+    must(theirs(cluster, "snapshot", "save", file))
+    add_ratio(section, f"`ctl snapshot status` of {os.path.getsize(file) / 1e6:.0f} MB, time ÷ one SHA-256 of the file", 1.1, rounds,
+              lambda: cost_of([tool("etcd-monitor"), "ctl", "snapshot", "status", file]).seconds,
+              lambda: cost_of([tool("openssl"), "dgst", "-sha256", file]).seconds)
+
+    def restore(*program: str) -> Cost:
         cost = cost_of([*program, "snapshot", "restore", file, f"--data-dir={restored}"], PATH=f"{etcdutl.parent}:{os.environ['PATH']}")
         shutil.rmtree(restored)
-        return cost.user_cpu
-    add_ratio(section, "`ctl snapshot restore`, user CPU ÷ etcdutl", 1.2, rounds, lambda: restore(tool("etcd-monitor"), "ctl"), lambda: restore(str(etcdutl)))
+        os.sync()
+        return cost
+    costs = [(restore(tool("etcd-monitor"), "ctl"), restore(str(etcdutl))) for _ in range(rounds)]
+    add_pairs(section, "`ctl snapshot restore` of that file, time ÷ etcdutl", 0.7, [(own.seconds, other.seconds) for own, other in costs])
+    add_pairs(section, "`ctl snapshot restore`, user CPU ÷ etcdutl", 1.2, [(own.user_cpu, other.user_cpu) for own, other in costs])
 
 
 def measure(quick: bool) -> Section:
@@ -171,7 +188,8 @@ def measure(quick: bool) -> Section:
         "- Only the undos of a day share their saved history. They restore 10 keys each, beside the other keys.\n"
         "- The Kubernetes objects are custom resources of 3 kB in JSON. The keys of `du` and `diff` have values of 100 bytes.\n"
         "- The frozen member is a follower of three that is suspended with SIGSTOP, so its host still accepts connections.\n"
-        f"- The backup has the {megabytes} MB of other keys. Its SHA-256 is that of `openssl dgst`. User CPU includes child processes.", quick=quick)
+        f"- The backup has the {megabytes} MB of other keys. The snapshot has {SNAPSHOT_KEYS // share:,} keys with values of 1.2 kB. "
+        "A SHA-256 is that of `openssl dgst`. User CPU includes child processes.", quick=quick)
     with scratch() as top:
         def cluster(members: int = 1) -> etcds.Cluster:
             return etcds.Cluster(version, Path(tempfile.mkdtemp(dir=top)), members)
@@ -189,5 +207,7 @@ def measure(quick: bool) -> Section:
                 measure_reads(section, idle, SMALL_KEYS // share, rounds)
             with cluster(3) as three:
                 measure_frozen(section, three, rounds)
-            measure_backups(section, large, etcdutl, rounds)
+            measure_backups(section, large, rounds)
+        with cluster() as filled:
+            measure_snapshot(section, filled, etcdutl, SNAPSHOT_KEYS // share, rounds)
     return section

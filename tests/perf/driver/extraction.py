@@ -159,7 +159,7 @@ def measure(quick: bool) -> Section:
             shutil.rmtree(data)
         what = f"`backup extract` of {file.stat().st_size / 1e6:,.0f} MB and {changes:,} changes"
     ratio, growth = ratios(seconds["all"], seconds["restore"]), ratios(seconds["all"], seconds["few"])
-    section.row(f"{what}, time ÷ `etcdutl snapshot restore`", "≤ 3", ratio.text(2), ratio.median <= 3)
+    section.row(f"{what}, time ÷ `etcdutl snapshot restore`", "≤ 1", ratio.text(2), ratio.median <= 1)
     section.row("the same, memory besides the mapped file", "≤ 300 MB", f"{memory:.0f} MB", memory <= 300)
     section.row("the same, time ÷ that for a tenth of the changes", "≤ 12", growth.text(2), growth.median <= 12)
     labels = {"few": f"`backup extract`, {changes // 10:,} changes", "all": f"`backup extract`, {changes:,} changes", "restore": "`etcdutl snapshot restore`"}
