@@ -2,9 +2,10 @@
 
 #include <algorithm>
 #include <array>
-#include <unordered_map>
+#include <functional>
 #include <utility>
 
+#include <boost/unordered/unordered_flat_map.hpp>
 #include <nlohmann/json.hpp>
 
 #include "base/key_prefix.hpp"
@@ -95,7 +96,8 @@ class NewestEntries {
     bool has_lease = false;
   };
 
-  std::unordered_map<std::string_view, Newest> entries_;
+  // With a node for each key, this map took nearly as long as the CRC of the whole file.
+  boost::unordered_flat_map<std::string_view, Newest, std::hash<std::string_view>> entries_;
 };
 
 std::vector<std::string> texts_of(const nlohmann::json& object, const char* field) {
