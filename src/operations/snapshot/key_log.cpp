@@ -12,6 +12,8 @@ namespace etcdmon::snapshot {
 
 namespace {
 
+constexpr std::size_t kEntriesAhead = 32;
+
 // The marker that a restore with --bump-revision leaves has no key, and is in no range.
 bool is_in_range(std::string_view key, const etcd::KeyRange& range) {
   if (key.empty() || key < range.key) return false;
@@ -90,6 +92,9 @@ Result<std::vector<KeyLog::Position>> KeyLog::keys_at(const etcd::KeyRange& rang
   std::size_t kept = 0;
   std::vector<PlacedEntry> newest;  // of the keys with the current hash
   for (std::size_t i = 0; i < found.size(); ++i) {
+    // The entries are scattered over the file. Requested together, their cache misses overlap.
+    for (auto j = i; i % kEntriesAhead == 0 && j < std::min(found.size(), i + kEntriesAhead); ++j)
+      __builtin_prefetch(file_.at(found[j] & mask).value.data());
     PlacedEntry next{at(found[i] & mask), found[i] & mask};
     const auto same = std::ranges::find(newest, next.entry.key,
                                         [](const PlacedEntry& each) { return each.entry.key; });
