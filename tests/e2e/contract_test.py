@@ -173,7 +173,7 @@ class Contract(ContractCase):
                 query = urllib.parse.urlencode(self.query(operation))
                 answer = self.ask(method, f"{self.with_id(path)}?{query}", body)
                 if (method, path) in (("get", "/auth/login"), ("get", "/auth/logout"), ("post", "/auth/logout")):
-                    self.assertEqual(answer[0], 200 if method == "get" else 303, answer)
+                    self.assertEqual(answer[0], 200 if (method, path) == ("get", "/auth/logout") else 303, answer)
                     continue
                 refused = path in (*LOGIN_ROUTES, *REPAIR_ROUTES, ACCEPT_LOSS) or (method == "post" and path in TURNED_OFF)
                 # A count of the keys waits for a benchmark or a fault to end; key_count_test.py tests when.

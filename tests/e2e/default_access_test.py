@@ -155,7 +155,7 @@ class DefaultAccess(MonitorCase):
     def check_credentials_over_plain_http(self):
         created = subprocess.run([self.program, "token", "create", "cron", "--role=admin", f"--config={self.config}"], capture_output=True, text=True)
         link = self.command("open").stdout.strip()
-        cookie = re.search(r"Set-Cookie: ([^;]+)", self.curl("stranger", link[link.index("/auth/"):])[1])[1]
+        cookie = re.search(r"Set-Cookie: ([^;]+)", self.curl("stranger", "/auth/login", "-d", link.partition("?")[2])[1])[1]
         for header in (f"Authorization: Bearer {created.stdout.strip()}", f"Cookie: {cookie}"):
             self.wait("the credential", lambda: self.curl("stranger", "/api/v1/alerts", "-H", header)[0] == 200)
             change = ["-H", header, "-H", "Content-Type: application/json", "-d", SILENCE]

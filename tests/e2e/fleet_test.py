@@ -11,7 +11,7 @@ import time
 import unittest
 from typing import List, Tuple
 
-from fleet_case import MONITOR, Events, FleetCase, Gate
+from fleet_case import MONITOR, Events, FleetCase, Gate, Monitor
 from harness import DEFAULT_ACCESS
 
 ALERTS = 1_000
@@ -207,8 +207,32 @@ class DefaultAccess(FleetCase):
             for words in (["silence", "list"], ["open"]):
                 done = subprocess.run([MONITOR, *words, f"--api-port={monitor.port}"], capture_output=True, text=True, timeout=30)
                 self.assertEqual(done.returncode, 0, done.stderr)
-            cookie = monitor.send("GET", done.stdout[done.stdout.index("/auth/"):].strip())[1]["Set-Cookie"].partition(";")[0]
+            cookie = monitor.send("POST", "/auth/login", done.stdout.partition("?")[2].strip())[1]["Set-Cookie"].partition(";")[0]
             self.assertEqual(monitor.send("GET", "/api/v1/audit", cookie=cookie)[0], 200)
+
+    def test_a_pair_shares_its_sessions(self) -> None:
+        self.a.environment = self.b.environment = DEFAULT_ACCESS
+        self.start_pair()
+
+        def log_in(monitor: Monitor) -> str:
+            link = subprocess.check_output([MONITOR, "open", f"--api-port={monitor.port}"], text=True, stderr=subprocess.DEVNULL, timeout=30)
+            return monitor.send("POST", "/auth/login", link.partition("?")[2].strip())[1]["Set-Cookie"].partition(";")[0]
+
+        def answers(monitor: Monitor) -> List[int]:
+            return [monitor.send("GET", "/api/v1/audit", cookie=cookie)[0] for cookie in cookies]
+        cookies = [log_in(monitor) for monitor in (self.b, self.a, self.b, self.a)]
+        self.assertEqual(len({cookie.partition("=")[0] for cookie in cookies}), 1)
+        self.assertEqual([answers(self.a), answers(self.b)], [[200] * 4] * 2)
+        for monitor, cookie in ((self.a, cookies[2]), (self.b, cookies[3])):
+            self.assertEqual(monitor.send("POST", "/auth/logout", "", cookie=cookie)[0], 303)
+        self.assertEqual([answers(self.a), answers(self.b)], [[200, 200, 401, 401]] * 2)
+
+        self.a.kill()
+        self.assertEqual(self.b.send("GET", "/health", cookie=cookies[0])[0], 200)
+        self.assertIn(self.b.send("GET", "/auth/me", cookie=cookies[0])[0], (200, 503))
+        self.wait("the standby to watch", self.b.watches, 30)
+        self.assertEqual(answers(self.b), [200, 200, 401, 401])
+        self.assertEqual(log_in(self.b).partition("=")[0], cookies[0].partition("=")[0])
 
 
 class Logins(FleetCase):

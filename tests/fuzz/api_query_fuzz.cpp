@@ -97,6 +97,7 @@ struct Door {
       : gate({.router = rest.router(),
               .clock = clock,
               .registry = registry,
+              .sessions = sessions,
               .logger = {},
               .record = [](const store::AuditEntry&) {}}) {
     gate.enable({}, {.users = *auth::Users::make({{.name = "ann", .password = password}})},
@@ -109,6 +110,11 @@ struct Door {
   net::OutboundTransport outbound{loop.get_executor()};
   net::HttpClient http{outbound};
   api::Issuers issuers{http, {{.url = "https://issuer.invalid", .title = "keys only"}}};
+  api::StoredSessions sessions{{.clock = clock,
+                                .save = [](const store::Change&) {},
+                                .saved = {},
+                                .on_logout = [](const std::string&) {}},
+                               {}};
   api::AccessControl gate;
 };
 

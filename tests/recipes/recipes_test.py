@@ -223,10 +223,22 @@ class Systemd(Recipe, installations.Systemd):
         self.start_slack("127.0.0.1")
         output = self.follow_blocks(configure.replace("config init", f"config init {flags}"), start, "etcd-monitor doctor\n")
         self.assertRegex(output, "(?s)sees 1 of 1 member.*is verified")
+        with_session = self.log_in_with_sudo()
 
         self.type("echo 'groups: []' >/root/rules.yml; sed -i 's|^alerts:|&\\n  rule_files: [/root/rules.yml]|' /etc/etcd-monitor/config.yaml")
         self.type("etcd-monitor service apply && rm /root/rules.yml && systemctl restart etcd-monitor")
         self.type("for i in $(seq 30); do grep -q 'rules.yml was deleted' /var/log/etcd-monitor.service.log && exit; sleep 1; done; false")
+        self.type(f"for i in $(seq 30); do {with_session} && exit; sleep 1; done; false")
+
+    def log_in_with_sudo(self):
+        """As the user admin. Returns a command that succeeds only with the session."""
+        refusal = self.type("runuser -u admin -- env -C / etcd-monitor open 2>&1 || true")
+        command = re.findall(r"sudo etcd-monitor open.*", refusal)[0]
+        code = re.findall(r"(?m)^http://127\.0\.0\.1:8080/auth/link\?(code=.*)", self.type(f"runuser -u admin -- env -C / {command}"))[0]
+        configuration = "curl -sf -b /root/cookies -o /dev/null http://127.0.0.1:8080/api/v1/config"
+        self.type(f"! {configuration}")
+        self.type(f"curl -sf -c /root/cookies -d {code} http://127.0.0.1:8080/auth/login && {configuration}")
+        return configuration
 
 
 class Compose(Recipe, installations.Compose):

@@ -34,6 +34,7 @@ test("the link logs in once, and leads to the page that was asked for", async ()
   const link = execSync(typed, { encoding: "utf8", stdio: "pipe" }).trim();
   const second = await page.context().newPage();
   await second.goto(link);
+  await second.getByRole("button", { name: "Log in" }).click();
   await second.getByText("QuorumLost").first().waitFor();
   expect(second.url()).toBe(wanted);
   await second.goto(`${monitor.url}/ui/settings`);

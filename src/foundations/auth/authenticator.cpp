@@ -5,11 +5,13 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "auth/detail/openssl.hpp"
 #include "auth/detail/strict_json.hpp"
 #include "base/ascii_case.hpp"
 #include "base/base64.hpp"
+#include "base/digest.hpp"
 
 namespace etcdmon::auth {
 
@@ -80,6 +82,15 @@ JwtFault fault_of(const Jwt& token, JwtFault fault, const IssuerKeys& keys) {
   return may_be_new ? JwtFault::kUnknownKey : fault;
 }
 
+// The groups of a user are only known at the login, so its roles cannot be mapped again.
+std::string session_basis(const Issuer& issuer) {
+  const auto& mapping = issuer.mapping;
+  auto text = fmt::format("{}\n{}\n{}", issuer.policy.issuer, mapping.claim, mapping.name_claim);
+  for (const auto& [group, roles] : mapping.roles)
+    text += fmt::format("\n{}\t{}", group, fmt::join(roles, "\t"));
+  return text;
+}
+
 std::string_view advice_for(Reason reason) {
   switch (reason) {
     case Reason::kManyCredentials:
@@ -123,7 +134,6 @@ Authenticator::Authenticator(Options options, Credentials credentials)
       credentials_(std::move(credentials)),
       cache_(options_.cache),
       throttle_(options_.throttle),
-      sessions_(options_.sessions),
       places_(std::make_shared<const int>()) {}
 
 Authenticator::Outcome Authenticator::authenticate(const net::Request& request, Now now) {
@@ -131,12 +141,12 @@ Authenticator::Outcome Authenticator::authenticate(const net::Request& request, 
     return equal_ignoring_case(field.name, "authorization");
   };
   const auto count = std::ranges::count_if(request.headers, is_authorization);
-  if (count == 0) return without_authorization(request, now);
+  if (count == 0) return without_authorization(request);
   if (count > 1) return unauthorised(Reason::kManyCredentials);
   const auto given =
       split_authorization(std::ranges::find_if(request.headers, is_authorization)->value);
   if (options_.only_api_tokens && !given.value.starts_with(kApiTokenPrefix))
-    return without_authorization(request, now);
+    return without_authorization(request);
   if (equal_ignoring_case(given.scheme, "bearer")) return bearer(given.value, now);
   if (equal_ignoring_case(given.scheme, "basic") && !credentials_.users.empty()) {
     return basic(given.value, request, now);
@@ -144,9 +154,7 @@ Authenticator::Outcome Authenticator::authenticate(const net::Request& request, 
   return unauthorised(Reason::kUnsupportedScheme);
 }
 
-Authenticator::Outcome Authenticator::without_authorization(const net::Request& request,
-                                                            Now now) const {
-  if (auto known = sessions_.find(request, now)) return *std::move(known);
+Authenticator::Outcome Authenticator::without_authorization(const net::Request& request) const {
   if (!request.certificate_name.empty()) {
     for (const auto& [pattern, roles] : credentials_.certificates) {
       if (!matches_cluster(pattern, request.certificate_name)) continue;
@@ -306,25 +314,32 @@ bool Authenticator::lacks_groups(std::string_view issuer, const Claims& claims) 
   return known != nullptr && auth::lacks_groups(claims.payload, known->mapping);
 }
 
-std::string Authenticator::open_session(const Identity& who, std::string_view issuer, Now now) {
-  const auto* user = who.how == Proof::kPassword ? credentials_.users.find(who.subject) : nullptr;
-  return sessions_.open(who, user != nullptr ? user->password.text() : std::string(issuer), now);
-}
-
-void Authenticator::continue_sessions(LoginSessions sessions) {
-  sessions_ = std::move(sessions);
-  revise_sessions();
-}
-
-void Authenticator::revise_sessions() {
-  sessions_.revise([this](Identity& who, const std::string& proof) {
-    if (who.how == Proof::kLink) return true;
-    if (who.how != Proof::kPassword) return find_issuer(proof) != nullptr;
+std::string Authenticator::proof_of(const Identity& who, std::string_view issuer) const {
+  std::string basis;
+  if (who.how == Proof::kPassword) {
     const auto* user = credentials_.users.find(who.subject);
-    if (user == nullptr || user->password.text() != proof) return false;
-    who.roles = user->roles;
-    return true;
-  });
+    if (user == nullptr) return {};
+    basis = user->password.text();
+  } else if (who.how == Proof::kJwt) {
+    const auto* known = find_issuer(issuer);
+    if (known == nullptr) return {};
+    basis = session_basis(*known);
+  } else if (who.how != Proof::kLink) {
+    return {};
+  }
+  return sha256_hex(fmt::format("{}\n{}", options_.session_terms, basis));
+}
+
+bool Authenticator::revise_session(Identity& who, std::string_view proof) const {
+  if (proof.empty()) return false;
+  if (who.how == Proof::kJwt) {
+    return std::ranges::any_of(credentials_.issuers, [&](const Issuer& issuer) {
+      return proof_of(who, issuer.policy.issuer) == proof;
+    });
+  }
+  if (proof_of(who, {}) != proof) return false;
+  if (who.how == Proof::kPassword) who.roles = credentials_.users.find(who.subject)->roles;
+  return true;
 }
 
 std::vector<std::string> Authenticator::begin_fetches(SteadyTime now) {
@@ -355,7 +370,6 @@ void Authenticator::replace(Credentials credentials) {
   }
   credentials_ = std::move(credentials);
   cache_.clear();
-  revise_sessions();
 }
 
 Issuer* Authenticator::find_issuer(std::string_view name) {

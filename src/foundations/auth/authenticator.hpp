@@ -12,7 +12,6 @@
 #include "auth/api_token.hpp"
 #include "auth/jwks.hpp"
 #include "auth/jwt.hpp"
-#include "auth/login_sessions.hpp"
 #include "auth/password.hpp"
 #include "auth/rate_limit.hpp"
 #include "auth/roles.hpp"
@@ -97,10 +96,9 @@ struct Credentials {
   ApiTokens tokens{};
 };
 
-/// Accepts `Authorization: Bearer` with a JWT or an API token, `Basic` with a user's password, the
-/// cookie of a browser session, or the certificate of the connection. Browsers send all of these
-/// except the first automatically, also for pages of other sites, so requests that change something
-/// need a check of Origin too.
+/// Accepts `Authorization: Bearer` with a JWT or an API token, `Basic` with a user's password, or
+/// the certificate of the connection. Browsers send the last two automatically, also for pages of
+/// other sites, so requests that change something need a check of Origin too.
 ///
 /// Threads: the loop only.
 class Authenticator {
@@ -109,7 +107,9 @@ class Authenticator {
     std::string realm = "etcd-monitor";  ///< shown by clients
     VerifiedCache::Options cache{};
     LoginThrottle::Options throttle{};
-    LoginSessions::Options sessions{};
+    /// The settings that decide who can copy a session's cookie and what it allows. If they change,
+    /// all sessions end.
+    std::string session_terms{};
     unsigned passwords_at_once = 2;  ///< each needs at least 32 MiB and a CPU core
     /// Ignores an Authorization header without an API token: it is meant for a proxy in front.
     bool only_api_tokens = false;
@@ -140,12 +140,12 @@ class Authenticator {
   /// The issuer has left out the user's groups.
   bool lacks_groups(std::string_view issuer, const Claims& claims) const;
 
-  /// Starts a browser session. Returns the value of `Set-Cookie`. `issuer` is empty for a password
-  /// login.
-  std::string open_session(const Identity& who, std::string_view issuer, Now now);
-  LoginSessions& sessions() { return sessions_; }
-  /// Continues the sessions of another Authenticator with the same users.
-  void continue_sessions(LoginSessions sessions);
+  /// A digest of what a browser session depends on: the user's password, or the issuer and its
+  /// mapping of groups to roles. `issuer` is empty for other logins. Empty: there is no such user
+  /// or issuer.
+  std::string proof_of(const Identity& who, std::string_view issuer) const;
+  /// Gives a session the current roles of its user. False: `proof` is no longer valid.
+  bool revise_session(Identity& who, std::string_view proof) const;
   /// 401, with the supported schemes.
   Refusal unauthorised(Reason reason) const;
   /// Whether any user with a password exists.
@@ -164,10 +164,9 @@ class Authenticator {
   Outcome bearer(std::string_view token, Now now);
   Outcome jwt(std::string_view token, Now now);
   Outcome basic(std::string_view encoded, const net::Request& request, Now now);
-  Outcome without_authorization(const net::Request& request, Now now) const;
+  Outcome without_authorization(const net::Request& request) const;
   Issuer* find_issuer(std::string_view name);
   const Issuer* find_issuer(std::string_view name) const;
-  void revise_sessions();
   Refusal bad_token(Reason reason, std::optional<JwtFault> fault = {}) const;
   Refusal bad_password(std::string who) const;
 
@@ -175,7 +174,6 @@ class Authenticator {
   Credentials credentials_;
   VerifiedCache cache_;
   LoginThrottle throttle_;
-  LoginSessions sessions_;
   std::shared_ptr<const int> places_;
 };
 

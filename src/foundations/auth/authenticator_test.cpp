@@ -379,17 +379,30 @@ TEST_F(AuthenticatorOf, AsksUserinfoForRolesOfTheSamePersonOnly) {
 }
 
 TEST_F(AuthenticatorOf, ASessionEndsWithThePasswordThatOpenedIt) {
-  const Identity ann{.subject = "ann", .roles = {"viewer"}, .how = Proof::kPassword, .expires = {}};
-  const auto cookie = authenticator_.open_session(ann, "", login_time(0s));
-  net::Request request;
-  request.headers = {{"Cookie", cookie.substr(0, cookie.find(';'))}};
+  Identity ann{.subject = "ann", .roles = {"former"}, .how = Proof::kPassword, .expires = {}};
+  const auto proof = authenticator_.proof_of(ann, "");
   authenticator_.replace(example());
-  EXPECT_EQ(ask(request), "ann");
+  EXPECT_TRUE(authenticator_.revise_session(ann, proof));
+  EXPECT_EQ(ann.roles, example().users.find("ann")->roles);
   auto others = example();
   others.users = *Users::make(
       {{.name = "ann", .password = PasswordHash::of_unknown_user(), .roles = {"viewer"}}});
   authenticator_.replace(std::move(others));
-  EXPECT_EQ(ask(request), "no_credentials");
+  EXPECT_FALSE(authenticator_.revise_session(ann, proof));
+  authenticator_.replace({});
+  EXPECT_FALSE(authenticator_.revise_session(ann, proof));
+  EXPECT_FALSE(authenticator_.revise_session(ann, authenticator_.proof_of(ann, "")));
+}
+
+TEST_F(AuthenticatorOf, ASessionFromAnIssuerEndsWithItsMappingOfRoles) {
+  Identity bob{.subject = "bob", .roles = {"admin"}, .how = Proof::kJwt, .expires = {}};
+  const auto proof = authenticator_.proof_of(bob, example().issuers[0].policy.issuer);
+  authenticator_.replace(example());
+  EXPECT_TRUE(authenticator_.revise_session(bob, proof));
+  auto others = example();
+  others.issuers[0].mapping.roles["another group"] = {"viewer"};
+  authenticator_.replace(std::move(others));
+  EXPECT_FALSE(authenticator_.revise_session(bob, proof));
 }
 
 TEST_F(AuthenticatorOf, KeepsWhatAnIssuerPublishedWhenCredentialsAreReplaced) {

@@ -19,12 +19,15 @@ Secret LoginLinks::create(SteadyTime now) {
   return Secret(std::move(code));
 }
 
-bool LoginLinks::redeem(std::string_view code, SteadyTime now) {
+bool LoginLinks::is_valid(std::string_view code, SteadyTime now) const {
   const auto found = std::ranges::find(links_, sha256(code), &Link::digest);
-  if (found == links_.end()) return false;
-  const bool is_valid = now < found->expires;
-  links_.erase(found);
-  return is_valid;
+  return found != links_.end() && now < found->expires;
+}
+
+bool LoginLinks::redeem(std::string_view code, SteadyTime now) {
+  if (!is_valid(code, now)) return false;
+  links_.erase(std::ranges::find(links_, sha256(code), &Link::digest));
+  return true;
 }
 
 }  // namespace etcdmon::auth

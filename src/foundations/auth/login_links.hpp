@@ -21,6 +21,8 @@ class LoginLinks {
   /// If there are too many unused codes, the oldest one stops working.
   Secret create(SteadyTime now);
   /// False: the code is unknown, has been used, or has expired.
+  bool is_valid(std::string_view code, SteadyTime now) const;
+  /// The same, and uses the code up.
   bool redeem(std::string_view code, SteadyTime now);
 
  private:

@@ -13,6 +13,7 @@ TEST(LoginLinks, WorkOnceAndExpire) {
   const auto second = links.create(start);
   EXPECT_FALSE(links.redeem("", start));
   EXPECT_FALSE(links.redeem(first.reveal() + "x", start));
+  EXPECT_TRUE(links.is_valid(first.reveal(), start));
   EXPECT_TRUE(links.redeem(first.reveal(), end - std::chrono::seconds(1)));
   EXPECT_FALSE(links.redeem(first.reveal(), start));
   EXPECT_FALSE(links.redeem(second.reveal(), end));

@@ -1,4 +1,4 @@
-// auth/login_sessions.hpp: sessions of browsers.
+// auth/login_sessions.hpp: sessions of browsers, and their records in state.db.
 #pragma once
 
 #include <chrono>
@@ -6,17 +6,26 @@
 #include <deque>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
-#include <string_view>
 #include <unordered_map>
+#include <utility>
+#include <vector>
 
 #include "auth/roles.hpp"
 #include "base/clock.hpp"
-#include "net/http_server_message.hpp"
+#include "store/state_store.hpp"
 
 namespace etcdmon::auth {
 
-/// Kept in memory, so a restart ends them. Only a digest of each cookie is stored. When there are
+struct LoginSession {
+  Identity who;  ///< `expires` is the end of the session
+  /// Authenticator::proof_of() at the login. The session ends when that changes.
+  std::string proof;
+  WallTime opened{};
+};
+
+/// The sessions by the digests of their cookies, which are never stored themselves. When there are
 /// too many sessions, the oldest is removed; a user's 65th session removes that user's oldest.
 ///
 /// Threads: one at a time.
@@ -25,49 +34,41 @@ class LoginSessions {
   struct Options {
     std::chrono::seconds keep{std::chrono::hours(12)};
     std::size_t most = 4096;
-    /// Whether browsers send the cookie over https only and accept it only from this host.
-    bool secure = true;
+  };
+  struct Changes {
+    store::Change records{};
+    std::set<std::string> logged_out{};  ///< the users whose sessions have ended
   };
 
   explicit LoginSessions(Options options) : options_(options) {}
 
-  /// Returns the value of `Set-Cookie`. `proof` is passed to revise().
-  std::string open(Identity who, std::string proof, Now now);
-  /// The identity for the cookie of the request.
-  std::optional<Identity> find(const net::Request& request, Now now) const;
-  /// Returns the value of `Set-Cookie` that deletes the cookie.
-  std::string close(const net::Request& request);
-
-  /// Ends all sessions of the user who sent the request, with a session or with a password. False:
-  /// with neither.
-  bool close_all(const net::Request& request, const Identity& who, Now now);
-
-  /// May change the identity of a session; returning false ends it.
+  /// Continues the sessions among these records of Kind::kMonitor. A damaged one has ended.
+  void restore(const std::vector<store::Record>& records, Now now);
+  void open(const std::string& digest, Identity who, std::string proof, Now now);
+  /// The first of the digests that belongs to a session. Valid until the next change.
+  const LoginSession* find(const std::vector<std::string>& digests, Now now) const;
+  void close(const std::vector<std::string>& digests);
+  /// Ends all sessions of the user, who has sent one of them or a password. False: neither.
+  bool close_all(const std::vector<std::string>& digests, const Identity& who, Now now);
+  /// May change the roles of a session; returning false ends it.
   void revise(const std::function<bool(Identity& who, const std::string& proof)>& stays);
-  std::size_t size() const { return entries_.size(); }
 
-  /// The value of `Set-Cookie` for `Name=value`, hidden from scripts and other sites. `seconds` 0
-  /// deletes the cookie.
-  std::string cookie(std::string_view name, std::string_view value,
-                     std::chrono::seconds lasts) const;
-  /// The cookie's value in the request.
-  std::optional<std::string_view> cookie_of(const net::Request& request,
-                                            std::string_view name) const;
+  std::size_t size() const { return entries_.size(); }
+  /// What has changed since the last call.
+  Changes take_changes() { return std::exchange(changes_, {}); }
 
  private:
-  struct LoginSession {
-    Identity who;
-    std::string proof;
+  struct Entry {
+    LoginSession session;
     SteadyTime until;
   };
 
-  std::string full_name(std::string_view name) const;
-  /// Null: the request has no session, or an expired one.
-  const LoginSession* find_session(const net::Request& request, Now now) const;
+  void remove_if(const std::function<bool(const std::string& digest, Entry& entry)>& has_ended);
 
   Options options_;
-  std::unordered_map<std::string, LoginSession> entries_;
+  std::unordered_map<std::string, Entry> entries_;
   std::deque<std::string> order_;  ///< keys of the entries, oldest first
+  Changes changes_;
 };
 
 }  // namespace etcdmon::auth

@@ -9,10 +9,6 @@ namespace etcdmon::auth {
 namespace {
 
 using namespace std::chrono_literals;
-using testing::AllOf;
-using testing::HasSubstr;
-using testing::Not;
-using testing::StartsWith;
 
 Now session_time(Duration since) {
   return {SteadyTime(500s + since), WallTime(1'000'000s + since)};
@@ -22,32 +18,55 @@ Identity logged_in() {
   return {.subject = "ann", .roles = {"viewer"}, .how = Proof::kPassword, .expires = {}};
 }
 
-// The header that a browser sends, with other cookies.
-net::Request bringing(const std::string& set_cookie) {
-  net::Request request;
-  request.headers = {{"Cookie", "a=b; " + set_cookie.substr(0, set_cookie.find(';')) + "; c"}};
-  return request;
+bool are_open(const LoginSessions& sessions, const std::vector<std::string>& digests) {
+  return std::ranges::all_of(digests, [&](const std::string& digest) {
+    return sessions.find({digest}, session_time(0s)) != nullptr;
+  });
 }
 
-TEST(LoginSessions, KnowABrowserByItsCookie) {
+TEST(LoginSessions, AreFoundByTheirDigestUntilTheyExpire) {
   LoginSessions sessions({.keep = 1h});
-  const auto cookie = sessions.open(logged_in(), "", session_time(0s));
-  EXPECT_THAT(cookie, AllOf(StartsWith("__Host-etcd-monitor="), HasSubstr("; HttpOnly"),
-                            HasSubstr("; SameSite=Lax"), HasSubstr("; Secure"),
-                            HasSubstr("; Max-Age=3600"), HasSubstr("; Path=/")));
-  EXPECT_EQ(sessions.find(bringing(cookie), session_time(59min))->subject, "ann");
-  EXPECT_FALSE(sessions.find(bringing(cookie), session_time(1h)));
-  EXPECT_FALSE(sessions.find(bringing("__Host-etcd-monitor=guess"), session_time(0s)));
-  EXPECT_FALSE(sessions.find(bringing("etcd-monitor=" + cookie.substr(20)), session_time(0s)));
-  EXPECT_FALSE(sessions.find(net::Request(), session_time(0s)));
-  EXPECT_NE(sessions.open(logged_in(), "", session_time(0s)), cookie);
+  sessions.open("one", logged_in(), "", session_time(0s));
+  EXPECT_EQ(sessions.find({"of another monitor", "one"}, session_time(59min))->who.subject, "ann");
+  EXPECT_FALSE(sessions.find({"one"}, session_time(1h)));
+  EXPECT_FALSE(sessions.find({"guess"}, session_time(0s)));
+  EXPECT_FALSE(sessions.find({}, session_time(0s)));
+  sessions.open("two", logged_in(), "", session_time(1h));
+  EXPECT_EQ(sessions.size(), 1U);
 }
 
-TEST(LoginSessions, ATestWithoutTlsHasPlainCookies) {
-  LoginSessions sessions({.secure = false});
-  const auto cookie = sessions.open(logged_in(), "", session_time(0s));
-  EXPECT_THAT(cookie, AllOf(StartsWith("etcd-monitor="), Not(HasSubstr("Secure"))));
-  EXPECT_TRUE(sessions.find(bringing(cookie), session_time(0s)));
+constexpr std::string_view kStoredSession =
+    R"({"expires_at":1003600000,"how":"password","opened_at":1000000000,"proof":"p","roles":["viewer"],"user":"ann"})";
+
+TEST(LoginSessions, AreStoredInAFixedFormat) {
+  LoginSessions sessions({.keep = 1h});
+  sessions.open("one", logged_in(), "p", session_time(0s));
+  const store::Record record{store::Kind::kMonitor, "sessions/one", std::string(kStoredSession)};
+  EXPECT_THAT(sessions.take_changes().records.put, testing::ElementsAre(record));
+  EXPECT_TRUE(sessions.take_changes().records.empty());
+}
+
+TEST(LoginSessions, ContinueAfterARestartForTheRestOfTheirLifetime) {
+  const struct {
+    const char* name;
+    std::chrono::seconds keep;
+    Duration restart;
+    Duration left;
+    std::string_view body = kStoredSession;
+  } table[] = {
+      {"unchanged", 1h, 20min, 40min},         {"expired meanwhile", 1h, 1h, 0s},
+      {"a longer lifetime", 9h, 20min, 40min}, {"a shorter lifetime", 30min, 20min, 10min},
+      {"the clock was set back", 1h, -5h, 1h}, {"damaged", 1h, 0s, 0s, R"({"user":"ann"})"}};
+  for (const auto& [name, keep, restart, left, body] : table) {
+    LoginSessions sessions({.keep = keep});
+    sessions.restore({{store::Kind::kMonitor, "sessions/one", std::string(body)},
+                      {store::Kind::kMonitor, "other", ""}},
+                     session_time(restart));
+    EXPECT_EQ(sessions.find({"one"}, session_time(restart + left - 1s)) != nullptr, left > 0s)
+        << name;
+    EXPECT_FALSE(sessions.find({"one"}, session_time(restart + left))) << name;
+    EXPECT_EQ(sessions.take_changes().records.remove.size(), left > 0s ? 0U : 1U) << name;
+  }
 }
 
 TEST(LoginSessions, AUserEndsAllTheirsAndNoOthers) {
@@ -57,71 +76,63 @@ TEST(LoginSessions, AUserEndsAllTheirsAndNoOthers) {
   of_issuer.how = Proof::kJwt;
   const auto now = session_time(0s);
   LoginSessions sessions({});
-  const auto mine = sessions.open(logged_in(), "hash", now);
-  const auto elsewhere = sessions.open(logged_in(), "hash", now);
-  const auto other_user = sessions.open(bob, "hash", now);
-  const auto one = sessions.open(of_issuer, "https://one", now);
-  const auto also_one = sessions.open(of_issuer, "https://one", now);
-  const auto two = sessions.open(of_issuer, "https://two", now);
-  const auto are_open = [&](std::vector<std::string> cookies) {
-    return std::ranges::all_of(cookies, [&](const auto& cookie) {
-      return sessions.find(bringing(cookie), now).has_value();
-    });
-  };
-  EXPECT_FALSE(sessions.close_all(net::Request(), of_issuer, now)) << "of which issuer?";
-  EXPECT_TRUE(sessions.close_all(bringing(one), of_issuer, now));
-  EXPECT_FALSE(sessions.find(bringing(also_one), now));
-  EXPECT_TRUE(are_open({mine, elsewhere, other_user, two}));
-  EXPECT_TRUE(sessions.close_all(net::Request(), logged_in(), now)) << "with the password";
-  EXPECT_FALSE(sessions.find(bringing(mine), now));
-  EXPECT_FALSE(sessions.find(bringing(elsewhere), now));
-  EXPECT_TRUE(are_open({other_user, two}));
+  sessions.open("mine", logged_in(), "hash", now);
+  sessions.open("elsewhere", logged_in(), "hash", now);
+  sessions.open("other user", bob, "hash", now);
+  sessions.open("one", of_issuer, "https://one", now);
+  sessions.open("also one", of_issuer, "https://one", now);
+  sessions.open("two", of_issuer, "https://two", now);
+  EXPECT_FALSE(sessions.close_all({}, of_issuer, now)) << "of which issuer?";
+  EXPECT_TRUE(sessions.close_all({"one"}, of_issuer, now));
+  EXPECT_FALSE(sessions.find({"one", "also one"}, now));
+  EXPECT_TRUE(are_open(sessions, {"mine", "elsewhere", "other user", "two"}));
+  EXPECT_TRUE(sessions.close_all({}, logged_in(), now)) << "with the password";
+  EXPECT_FALSE(sessions.find({"mine", "elsewhere"}, now));
+  EXPECT_TRUE(are_open(sessions, {"other user", "two"}));
 }
 
 TEST(LoginSessions, EndWithTheLogout) {
   LoginSessions sessions({});
-  const auto cookie = sessions.open(logged_in(), "", session_time(0s));
-  const auto other = sessions.open(logged_in(), "", session_time(0s));
-  EXPECT_THAT(sessions.close(bringing(cookie)), HasSubstr("Max-Age=0"));
-  EXPECT_FALSE(sessions.find(bringing(cookie), session_time(0s)));
-  EXPECT_TRUE(sessions.find(bringing(other), session_time(0s)));
-  EXPECT_THAT(sessions.close(net::Request()), HasSubstr("Max-Age=0"));
+  sessions.open("one", logged_in(), "", session_time(0s));
+  sessions.open("other", logged_in(), "", session_time(0s));
+  sessions.close({"one"});
+  EXPECT_FALSE(are_open(sessions, {"one"}));
+  EXPECT_TRUE(are_open(sessions, {"other"}));
+  const auto changes = sessions.take_changes();
+  EXPECT_THAT(changes.records.remove,
+              testing::ElementsAre(testing::Field(&store::RecordKey::key, "sessions/one")));
+  EXPECT_THAT(changes.logged_out, testing::ElementsAre("ann"));
 }
 
 TEST(LoginSessions, TheOldestGoesFirst) {
   LoginSessions sessions({.most = 2});
-  const auto first = sessions.open(logged_in(), "", session_time(0s));
-  const auto second = sessions.open(logged_in(), "", session_time(0s));
-  const auto third = sessions.open(logged_in(), "", session_time(0s));
-  EXPECT_FALSE(sessions.find(bringing(first), session_time(0s)));
-  EXPECT_TRUE(sessions.find(bringing(second), session_time(0s)));
-  EXPECT_TRUE(sessions.find(bringing(third), session_time(0s)));
+  for (const auto* digest : {"first", "second", "third"})
+    sessions.open(digest, logged_in(), "", session_time(0s));
+  EXPECT_FALSE(are_open(sessions, {"first"}));
+  EXPECT_TRUE(are_open(sessions, {"second", "third"}));
 }
 
 TEST(LoginSessions, FrequentLoginsEndNoOtherUsersSession) {
   LoginSessions sessions({.most = 65});
   auto zoe = logged_in();
   zoe.subject = "zoe";
-  const auto hers = sessions.open(zoe, "", session_time(0s));
-  const auto first = sessions.open(logged_in(), "", session_time(0s));
-  const auto second = sessions.open(logged_in(), "", session_time(0s));
-  for (int i = 2; i < 65; ++i) sessions.open(logged_in(), "", session_time(0s));
+  sessions.open("hers", zoe, "", session_time(0s));
+  for (int i = 0; i < 65; ++i) sessions.open(std::to_string(i), logged_in(), "", session_time(0s));
   EXPECT_EQ(sessions.size(), 65U);
-  EXPECT_TRUE(sessions.find(bringing(hers), session_time(0s)));
-  EXPECT_FALSE(sessions.find(bringing(first), session_time(0s)));
-  EXPECT_TRUE(sessions.find(bringing(second), session_time(0s)));
+  EXPECT_FALSE(are_open(sessions, {"0"}));
+  EXPECT_TRUE(are_open(sessions, {"hers", "1"}));
 }
 
 TEST(LoginSessions, AreRevisedWhenPeopleChange) {
   LoginSessions sessions({});
-  const auto gone = sessions.open(logged_in(), "old password", session_time(0s));
-  const auto stays = sessions.open(logged_in(), "password", session_time(0s));
+  sessions.open("gone", logged_in(), "old password", session_time(0s));
+  sessions.open("stays", logged_in(), "password", session_time(0s));
   sessions.revise([](Identity& who, const std::string& proof) {
     who.roles = {"admin"};
     return proof == "password";
   });
-  EXPECT_FALSE(sessions.find(bringing(gone), session_time(0s)));
-  EXPECT_EQ(sessions.find(bringing(stays), session_time(0s))->roles,
+  EXPECT_FALSE(are_open(sessions, {"gone"}));
+  EXPECT_EQ(sessions.find({"stays"}, session_time(0s))->who.roles,
             std::vector<std::string>{"admin"});
   EXPECT_EQ(sessions.size(), 1U);
 }

@@ -92,14 +92,19 @@ std::string OidcLogin::token_request(std::string_view code, const Client& client
   return form;
 }
 
+std::string oauth_error_in(std::string_view body) {
+  const auto answer = detail::parse_strict_object(body);
+  const auto* error = answer ? detail::text_at(*answer, "error") : nullptr;
+  if (error == nullptr) return {};
+  const auto* more = detail::text_at(*answer, "error_description");
+  return more != nullptr ? fmt::format("{}: {}", *error, *more) : *error;
+}
+
 Result<OidcTokens> parse_token_answer(std::string_view body) {
   const auto answer = detail::parse_strict_object(body);
   if (!answer) return refuse_answer("the issuer's response is not a JSON object");
-  if (const auto* error = detail::text_at(*answer, "error")) {
-    const auto* more = detail::text_at(*answer, "error_description");
-    return refuse_answer(fmt::format("the issuer reports {}{}{}", *error,
-                                     more != nullptr ? ": " : "", more != nullptr ? *more : ""));
-  }
+  if (const auto error = oauth_error_in(body); !error.empty())
+    return refuse_answer("the issuer reports " + error);
   const auto* id_token = detail::text_at(*answer, "id_token");
   if (id_token == nullptr)
     return refuse_answer(

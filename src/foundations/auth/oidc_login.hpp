@@ -65,6 +65,9 @@ struct OidcTokens {
 /// Errors: kInvalidArgument, with the issuer's message if there is one.
 Result<OidcTokens> parse_token_answer(std::string_view body);
 
+/// "invalid_client: client authentication failed". Empty: the body is not an OAuth error.
+std::string oauth_error_in(std::string_view body);
+
 /// Whether the text is a path of this server, and not the address of another one.
 bool is_local_path(std::string_view text);
 

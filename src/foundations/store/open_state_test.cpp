@@ -9,6 +9,7 @@
 
 #include "os/temporary_file.hpp"
 #include "store/detail/sqlite.hpp"
+#include "store/state_file.hpp"
 
 namespace etcdmon::store {
 namespace {
@@ -108,6 +109,17 @@ TEST_F(StateOrMemory, LeavesANewerFileAlone) {
   ASSERT_TRUE(detail::Database::open(path_).value().run("PRAGMA user_version=99"));
   expect_memory({}, Fault::kNewer, true);
   EXPECT_EQ(set_aside_damaged_state(path_, {}).value(), "");
+}
+
+TEST_F(StateOrMemory, ARestoredCopyHasNoSessions) {
+  const Record other{Kind::kMonitor, "other", "{}"};
+  const auto copy = path_ + ".copy";
+  ASSERT_TRUE(StateStore::open({.path = copy})
+                  .value()
+                  ->save({.put = {other, {Kind::kMonitor, "sessions/1f", "{}"}}}));
+  ASSERT_TRUE(restore_state(path_, copy, {}));
+  EXPECT_THAT(open_state_or_memory(path_).value().store->load(Kind::kMonitor).value(),
+              testing::ElementsAre(other));
 }
 
 }  // namespace

@@ -16,6 +16,7 @@
 #include "store/detail/sqlite.hpp"
 #include "store/detail/sqlite_copy.hpp"
 #include "store/fleet/ledger_subjects.hpp"
+#include "store/session_records.hpp"
 
 namespace etcdmon::store {
 
@@ -209,12 +210,19 @@ std::vector<std::string> returned_silences(const std::string& restored, const st
   return ids;
 }
 
+// A copy may have sessions whose users have logged out since.
+Result<void> remove_sessions(Database& database) {
+  auto query = database.query("DELETE FROM record WHERE kind = ?1 AND key GLOB ?2");
+  return query.bind_all(name_of(Kind::kMonitor), std::string(kSessionPrefix) + "*").run();
+}
+
 // Migrates it if it is older, and merges its log, so that it can be renamed alone.
 Result<RestoredState> prepare(const std::string& path) {
   ETCDMON_TRY(auto state, open_state(path));
   ETCDMON_TRY(auto tables, check_tables(state));
   if (auto migrated = detail::migrate(state.database, detail::state_steps()); !migrated)
     return std::move(migrated).error();
+  if (auto removed = remove_sessions(state.database); !removed) return std::move(removed).error();
   ETCDMON_TRY(auto accounts, select_accounts(state.database));
   if (auto merged = state.database.run("PRAGMA journal_mode=DELETE"); !merged)
     return std::move(merged).error();

@@ -8,6 +8,7 @@
 #include "api/access/audit.hpp"
 #include "api/access/credential_sync.hpp"
 #include "api/access/login.hpp"
+#include "api/access/session_store.hpp"
 #include "api/alertmanager/alertmanager_api.hpp"
 #include "api/alerts/alerting.hpp"
 #include "api/alerts/dead_letters.hpp"
@@ -158,6 +159,24 @@ ApiServer::Endpoints::Endpoints(ApiServer& server, HttpRouter& router)
   writes.add_to(router);
 }
 
+struct ApiServer::StoredCredentials {
+  explicit StoredCredentials(ApiServer& server)
+      : accounts(server.parts_.state),
+        sessions(
+            {.clock = server.clock_,
+             .save =
+                 [&server](store::Change change) { server.parts_.writer.add(std::move(change)); },
+             .saved = [&server] { return server.parts_.alerts.saved(); },
+             .on_logout =
+                 [&server](const std::string& user) {
+                   server.endpoints_->stream.disconnect(user);
+                 }},
+            {.keep = server.options_.api.auth.session}) {}
+
+  StoredAccounts accounts;
+  StoredSessions sessions;
+};
+
 ApiServer::ApiServer(ApiServerParts parts, ApiServerOptions options)
     : parts_(std::move(parts)),
       options_(std::move(options)),
@@ -168,21 +187,23 @@ ApiServer::ApiServer(ApiServerParts parts, ApiServerOptions options)
       parts_.views, RestApiOptions{.registry = &parts_.registry, .http_counts = [this] {
                                      return server_ ? server_->counts() : net::HttpServerCounts{};
                                    }});
+  stored_ = std::make_unique<StoredCredentials>(*this);
   access_ = std::make_unique<AccessControl>(AccessControl::Parts{
       .router = rest_->router(),
       .clock = clock_,
       .registry = parts_.registry,
+      .sessions = stored_->sessions,
       .logger = parts_.logger,
       .record = [this](store::AuditEntry entry) { parts_.writer.add(std::move(entry)); },
       .saved = [this] { return parts_.alerts.saved(); },
       .enter_container = options_.enter_container});
-  accounts_ = std::make_unique<StoredAccounts>(parts_.state);
-  credentials_ = std::make_unique<CredentialSync>(CredentialSync::Parts{.executor = parts_.executor,
-                                                                        .access = *access_,
-                                                                        .accounts = *accounts_,
-                                                                        .http = http_,
-                                                                        .logger = parts_.logger},
-                                                  options_.api, options_.external_url);
+  credentials_ =
+      std::make_unique<CredentialSync>(CredentialSync::Parts{.executor = parts_.executor,
+                                                             .access = *access_,
+                                                             .accounts = stored_->accounts,
+                                                             .http = http_,
+                                                             .logger = parts_.logger},
+                                       options_.api, options_.external_url);
   endpoints_ = std::make_unique<Endpoints>(*this, rest_->router());
   outer_handler_ = std::make_unique<CorsAndCompression>(
       options_.api.cors_origins, [this](const net::Request& request) {
@@ -195,6 +216,7 @@ ApiServer::ApiServer(ApiServerParts parts, ApiServerOptions options)
       .executor = parts_.executor,
       .postgres = options_.postgres,
       .fleet = *parts_.fleet,
+      .sessions = stored_->sessions,
       .handle =
           [this](const net::Request& request, std::optional<auth::Identity> who) {
             return in_format_of(request, access_->handle_forwarded(request, std::move(who)));
@@ -206,8 +228,9 @@ ApiServer::ApiServer(ApiServerParts parts, ApiServerOptions options)
 ApiServer::~ApiServer() = default;
 
 Result<void> ApiServer::start(StandbyClients clients) {
+  ETCDMON_TRY(const auto records, parts_.state.load(store::Kind::kMonitor));
+  stored_->sessions.restore(records);
   if (auto started = credentials_->start(); !started) return started;
-  if (clients.sessions) access_->authenticator()->continue_sessions(*std::move(clients.sessions));
   for (auto& entry : clients.audit) parts_.writer.add(std::move(entry));
   if (auto listening = listen(); !listening) return listening;
   scope_.spawn("event stream", endpoints_->stream.run());

@@ -47,7 +47,6 @@ class TlsServerContext;
 namespace etcdmon::api {
 
 class AccessControl;
-class AccountSource;
 class AnomalyService;
 class CorsAndCompression;
 class CredentialSync;
@@ -138,6 +137,7 @@ class ApiServer {
 
  private:
   struct Endpoints;
+  struct StoredCredentials;
 
   Result<void> listen();
   void report_expiry(std::shared_ptr<net::TlsServerContext> tls);
@@ -148,8 +148,8 @@ class ApiServer {
   SystemClock clock_;
   net::HttpClient http_;
   std::unique_ptr<RestApi> rest_;
+  std::unique_ptr<StoredCredentials> stored_;
   std::unique_ptr<AccessControl> access_;
-  std::unique_ptr<AccountSource> accounts_;
   std::unique_ptr<CredentialSync> credentials_;
   KeyReader key_reader_;
   std::unique_ptr<Endpoints> endpoints_;

@@ -108,6 +108,38 @@ class ForwardedEvents {
   std::shared_ptr<net::EventSink> sink_ = std::make_shared<net::EventSink>(kMaxUnreadEvents);
 };
 
+std::string why_not_answered(const StandbyStatus& status, const Error& error) {
+  if (status.owner.empty()) return status.detail;
+  const auto age = std::chrono::duration<double>(SystemClock{}.now().steady - status.owner_seen);
+  return fmt::format(
+      "the active monitor, {}, did not respond to this request: {}. It was last active {} ago",
+      status.owner, error.message, human_seconds(age.count()));
+}
+
+/// The sessions of the active monitor, which also revises them.
+class ForwardedSessions final : public SessionStore {
+ public:
+  ForwardedSessions(store::FleetClient& active, std::function<StandbyStatus()> status)
+      : active_(active), status_(std::move(status)) {}
+
+  Task<Result<SessionReply>> answer(SessionRequest request, Deadline deadline) override {
+    const FleetMessage message{.session = std::move(request)};
+    const auto sent = co_await active_.send(to_text(message), deadline - kTimeToExplain);
+    if (!sent) co_return Error{ErrorCode::kUnavailable, why_not_answered(status_(), sent.error())};
+    auto reply = parse_session_reply(sent->message);
+    if (reply) co_return reply;
+    co_return Error{ErrorCode::kUnavailable,
+                    fmt::format("the active monitor, {}, runs an earlier release: use its "
+                                "dashboard until it is upgraded",
+                                status_().owner)};
+  }
+  void revise(const auth::Authenticator& /*accounts*/) override {}
+
+ private:
+  store::FleetClient& active_;
+  std::function<StandbyStatus()> status_;
+};
+
 Task<Result<void>> nothing_to_save() {
   co_return Result<void>();
 }
@@ -123,6 +155,7 @@ struct StandbyApi::State {
 
   void add_routes();
   Task<Response> handle(const Request& request);
+  Task<Response> handle_without_session(Request request);
   Response health(const Request& request) const;
   Response metrics() const;
   Task<Response> identify_and_forward(const Request& request);
@@ -137,6 +170,7 @@ struct StandbyApi::State {
   net::OutboundTransport outbound;  ///< to OIDC issuers
   net::HttpClient http;
   store::FleetClient active;  ///< the active monitor
+  ForwardedSessions sessions;
   UnwatchedClusters clusters;
   HttpRouter router;
   AccessControl access;
@@ -156,11 +190,13 @@ StandbyApi::State::State(StandbyApiParts given, const ApiSettings& options)
       outbound(parts.executor),
       http(outbound),
       active(parts.executor, parts.postgres, parts.holder, parts.logger),
+      sessions(active, parts.status),
       clusters(parts.clusters),
       router(clusters),
       access({.router = router,
               .clock = clock,
               .registry = registry,
+              .sessions = sessions,
               .logger = parts.logger,
               .record =
                   [this](store::AuditEntry entry) {
@@ -196,8 +232,16 @@ Task<Response> StandbyApi::State::handle(const Request& request) {
   if (access.authenticator() == nullptr && request.path != "/health")
     return answered(not_answered(
         request, {ErrorCode::kUnavailable, "this monitor has not received the users yet"}));
+  if (request.path == "/health") return handle_without_session(request);
   return router.match(request).path != nullptr ? access.handle(request)
                                                : identify_and_forward(request);
+}
+
+// A session cannot be checked while the active monitor is down.
+Task<Response> StandbyApi::State::handle_without_session(Request request) {
+  std::erase_if(request.headers,
+                [](const auto& field) { return equal_ignoring_case(field.name, "cookie"); });
+  co_return co_await access.handle(request);
 }
 
 // The active monitor checks the permissions, also of a client without a credential.
@@ -265,14 +309,7 @@ Task<Response> StandbyApi::State::forward(const Request& request, const Caller& 
 }
 
 Response StandbyApi::State::not_answered(const Request& request, const Error& error) const {
-  const auto status = parts.status();
-  auto why = status.detail;
-  if (!status.owner.empty()) {
-    const auto age = std::chrono::duration<double>(clock.now().steady - status.owner_seen).count();
-    why = fmt::format(
-        "the active monitor, {}, did not respond to this request: {}. It was last active {} ago",
-        status.owner, error.message, human_seconds(age));
-  }
+  auto why = why_not_answered(parts.status(), error);
   if (!has_safe_method(request))
     why += error.code == ErrorCode::kDeadlineExceeded
                ? ". The change may have been made: check before you retry"
@@ -328,10 +365,7 @@ void StandbyApi::on_new_owner() {
 }
 
 StandbyClients StandbyApi::take_clients() {
-  StandbyClients clients{.audit = {state_->audit.begin(), state_->audit.end()}};
-  if (auto* const authenticator = state_->access.authenticator())
-    clients.sessions = std::move(authenticator->sessions());
-  return clients;
+  return {.audit = {state_->audit.begin(), state_->audit.end()}};
 }
 
 void StandbyApi::set_accounts(std::vector<store::Record> records) {

@@ -36,8 +36,8 @@ struct StandbyApiParts {
 };
 
 /// Authenticates clients with the users, tokens and issuers that the active monitor has too, and
-/// sends it their requests with their identity. It answers /health and /metrics itself, for this
-/// monitor only.
+/// sends it their requests with their identity. It asks the active monitor about browser sessions.
+/// It answers /health and /metrics itself, for this monitor only.
 ///
 /// Threads:  the loop only.
 /// Lifetime: stop() must have completed before destruction.

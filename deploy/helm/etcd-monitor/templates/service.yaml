@@ -12,7 +12,7 @@ metadata:
 spec:
   type: {{ .Values.service.type }}
   {{- if gt (int .Values.replicas) 1 }}
-  sessionAffinity: ClientIP # each monitor has its own browser sessions
+  sessionAffinity: ClientIP # each monitor has its own login links
   {{- end }}
   selector: {{- include "etcd-monitor.selector" . | nindent 4 }}
   ports:

@@ -12,6 +12,7 @@
 #include "base/rfc3339.hpp"
 #include "base/stable_hash.hpp"
 #include "store/alert_json.hpp"
+#include "store/session_records.hpp"
 
 namespace etcdmon::store {
 
@@ -117,6 +118,13 @@ bool write_silence(RecordTable& table, std::string_view subject, const LedgerEnt
   // The clock of the monitor that has ended it is ahead.
   silence["ends_at"] = now.time_since_epoch().count();
   return write_whole_record(table, subject, json_text_of(silence));
+}
+
+bool remove_session(RecordTable& table, std::string_view subject) {
+  const auto key = std::string(kSessionPrefix) + record_key_of(subject);
+  if (!table.find("monitor", key)) return false;
+  table.remove("monitor", key);
+  return true;
 }
 
 // An alert keeps its id when it fires again, but no one has seen the new problem.
@@ -288,6 +296,7 @@ bool write_subject(RecordTable& table, std::string_view subject, const LedgerEnt
     const auto kind = kind_of(subject);
     if (kind == "silence") return write_silence(table, subject, entry, now);
     if (kind == "acknowledgement") return write_acknowledgement(table, subject, entry.value);
+    if (kind == "session") return remove_session(table, subject);
     if (kind == "note") return write_note(table, entry.value);
     if (kind == "maintenance") return write_maintenance(table, entry.value, now);
     return (is_account(subject) || subject == "monitor/repairs/stop/all") &&

@@ -2,7 +2,8 @@
 //
 // A user, a token, a silence, an acknowledgement and the stop of all repairs are whole records. A
 // note is part of its incident's record, and a maintenance is part of its cluster's. These are the
-// formats that every release reads, so that an earlier one can take over.
+// formats that every release reads, so that an earlier one can take over. A browser session is only
+// a subject once it has ended.
 #pragma once
 
 #include <array>

@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "store/fleet/ledger_subjects.hpp"
+#include "store/session_records.hpp"
 
 namespace etcdmon::store {
 
@@ -84,6 +85,13 @@ std::string save_versions(RecordTable& table, std::string_view kind, std::string
   return body;
 }
 
+// Only the end of a session is a subject: if a login is lost, its user logs in again.
+void save_logout(RecordTable& table, std::string_view key, WallTime now) {
+  auto entry = edit_after(std::nullopt, now.time_since_epoch().count(), {});
+  entry.is_removal = true;
+  table.put(kVersionKind, subject_of("session", key.substr(kSessionPrefix.size())), to_text(entry));
+}
+
 // The audit log dates each change of an account, so all monitors derive the same entry from it. A
 // removal is an edit here: an earlier release may use the name again without a new version.
 // nullopt: the version is right.
@@ -142,6 +150,9 @@ void write_record(RecordTable& table, std::string_view kind, std::string_view ke
   std::optional<std::string> versioned;
   if (std::ranges::any_of(kRecordsWithSubjects, contains) && table.find(kVersionKind, kInFleet))
     versioned = save_versions(table, kind, key, std::string(body.value_or("")), now);
+  if (!body && kind == "monitor" && key.starts_with(kSessionPrefix) &&
+      table.find(kVersionKind, kInFleet))
+    save_logout(table, key, now);
   if (body)
     table.put(kind, key, versioned ? std::string_view(*versioned) : *body);
   else

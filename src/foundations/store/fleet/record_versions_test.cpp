@@ -92,6 +92,22 @@ std::string secret_of(const std::string& account) {
   return account.empty() ? "" : json::parse(account).value("hash", "");
 }
 
+TEST(RecordVersions, ALogoutReachesFilesThatStillHaveTheSession) {
+  StateFile a;
+  StateFile b;
+  for (auto* file : {&a, &b}) {
+    file->write(1, Kind::kMonitor, "sessions/ended", "{}");
+    file->write(1, Kind::kMonitor, "sessions/open", "{}");
+  }
+  a.write(2, Kind::kMonitor, "sessions/ended", "");
+  EXPECT_FALSE(a.merge(b));
+  EXPECT_TRUE(b.merge(a));
+  for (auto* file : {&a, &b}) {
+    EXPECT_EQ(file->body(Kind::kMonitor, "sessions/ended"), "");
+    EXPECT_EQ(file->body(Kind::kMonitor, "sessions/open"), "{}");
+  }
+}
+
 TEST(RecordVersions, MergesAccountsOfBothReleases) {
   // On the file `a`, `b`, or on both before they diverged. Capitals: by release 0.6.0.
   struct Step {

@@ -2,6 +2,7 @@
 #include "cli/start/open.hpp"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <cstdio>
 #include <filesystem>
@@ -17,6 +18,7 @@
 #include "cli/output/print_json.hpp"
 #include "cli/target/monitor_options.hpp"
 #include "net/endpoint.hpp"
+#include "net/http_server_message.hpp"
 #include "openapi/answers.hpp"
 #include "os/machine.hpp"
 #include "os/paths.hpp"
@@ -62,6 +64,28 @@ void open_in_browser(const std::string& link, const os::Path& home) {
   std::filesystem::remove(*directory, ignored);
 }
 
+// Where the monitor's own path begins in `path`, after that of a reverse proxy.
+std::size_t find_own_path(std::string_view path) {
+  const auto folder = std::string(path) + "/";
+  const auto page = std::min(folder.find("/ui/"), folder.find("/docs/"));
+  if (page != std::string::npos) return page;
+  constexpr std::array<std::string_view, 7> kOthers{"/auth/login",    "/auth/logout", "/auth/link",
+                                                    "/auth/callback", "/metrics",     "/health",
+                                                    "/openapi.json"};
+  for (const auto other : kOthers) {
+    if (path.ends_with(other)) return path.size() - other.size();
+  }
+  return path.size();
+}
+
+// The page that a login page leads to. Empty: the start page.
+std::string page_after_login(std::string_view target) {
+  net::Request request;
+  if (!net::parse_target(target.substr(0, target.find('#')), request.path, request.query))
+    return {};
+  return std::string(request.parameter("next").value_or(""));
+}
+
 Result<Exit> open_dashboard(const OpenOptions& options) {
   ETCDMON_TRY(const auto monitor, options.connect());
   const bool has_page = !options.arguments.empty();
@@ -103,11 +127,13 @@ Result<DashboardPage> parse_dashboard_page(std::string_view url) {
       !std::ranges::all_of(url, is_visible))
     return usage_error("\"{}\" is not the URL of a page, such as http://localhost:8080/ui/",
                        printable_line(url));
-  const auto host = url.find("://") + 3;
-  const auto page = std::min(url.find("/ui/", host), url.find("/docs/", host));
-  const auto root = url.substr(0, std::min(page, url.find_first_of("?#")));
-  return DashboardPage{.root = normalised_url(std::string(root)),
-                       .path = std::string(page == root.size() ? url.substr(page) : "")};
+  const auto end = std::min(url.find_first_of("?#"), url.size());
+  const auto start = std::min(url.find('/', url.find("://") + 3), end);
+  const auto own = start + find_own_path(url.substr(start, end - start));
+  const auto path = own == end ? std::string_view() : url.substr(own);
+  const bool is_login = path.starts_with("/auth/") || path.starts_with("/ui/login");
+  return DashboardPage{.root = normalised_url(std::string(url.substr(0, own))),
+                       .path = is_login ? page_after_login(path) : std::string(path)};
 }
 
 Command open_command() {

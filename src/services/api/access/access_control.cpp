@@ -48,6 +48,21 @@ bool is_dry_run(const HttpRouter::Route& route, const Request& request) {
   return is_set && *is_set;
 }
 
+// A session counts less than an Authorization header, and more than a client certificate.
+bool yields_to_session(const Authenticator::Resolution& verdict) {
+  const auto* const refusal = std::get_if<Refusal>(&verdict);
+  return refusal != nullptr ? refusal->reason == Reason::kNoCredentials
+                            : std::get<auth::Identity>(verdict).how == auth::Proof::kCertificate;
+}
+
+// Not a 401, which would send an open page to the login during a failover.
+Response session_not_checked(const Request& request, const Error& error) {
+  const auto why = error.message + (is_read_only(request) ? "" : ". Nothing was changed");
+  auto response = net::problem(503, net::reason_phrase(503), why, request.path);
+  response.headers = {{"Retry-After", "5"}, {"Cache-Control", "no-store"}};
+  return response;
+}
+
 std::optional<auth::TokenBuckets> buckets_of(const auth::RateLimit& limit) {
   if (limit.burst == 0) return std::nullopt;
   return auth::TokenBuckets(limit, kMaxBuckets);
@@ -104,18 +119,25 @@ void AccessControl::enable(Options options, auth::Credentials credentials,
   policy_ = std::move(options.policy);
   options.authenticator.local_token = local_.token();
   options.authenticator.only_api_tokens = !policy_.requires_credential;
+  // A cookie that was copied on plain HTTP must not gain permissions when these change.
+  options.authenticator.session_terms =
+      fmt::format("logins={} trusts_plain_http={} https={}", policy_.requires_credential,
+                  policy_.trusts_plain_http, options.sessions.secure);
   if (policy_.requires_credential)
     passwords_.emplace(async::BlockingPool::Options{.name = "passwords", .threads = 2, .queue = 2});
   identities_ = buckets_of(options.per_identity);
   addresses_ = buckets_of(options.per_address);
   authenticator_.emplace(std::move(options.authenticator), std::move(credentials));
   roles_ = std::move(roles);
+  sessions_.emplace(parts_.sessions, options.sessions);
+  parts_.sessions.revise(*authenticator_);
 }
 
 void AccessControl::replace(auth::Credentials credentials,
                             std::shared_ptr<const auth::Roles> roles) {
   authenticator_->replace(std::move(credentials));
   roles_ = std::move(roles);
+  parts_.sessions.revise(*authenticator_);
 }
 
 Task<Response> AccessControl::handle(const Request& request) {
@@ -135,6 +157,11 @@ Task<std::variant<Caller, Response>> AccessControl::identify(const Request& requ
   if (auto refused = limit_rate(addresses_, auth::address_of(request.remote)))
     co_return *std::move(refused);
   auto verdict = co_await authenticate(request);
+  if (yields_to_session(verdict)) {
+    auto session = co_await sessions_->find(request);
+    if (!session) co_return session_not_checked(request, session.error());
+    if (session->has_value()) co_return caller_of(request, *std::move(session));
+  }
   auto* const refusal = std::get_if<Refusal>(&verdict);
   if (refusal == nullptr)
     co_return caller_of(request, std::get<auth::Identity>(std::move(verdict)));

@@ -10,6 +10,7 @@
 #include <utility>
 #include <variant>
 
+#include "api/access/browser_sessions.hpp"
 #include "api/access/local_access.hpp"
 #include "api/http/caller.hpp"
 #include "api/http/http_router.hpp"
@@ -83,6 +84,7 @@ class AccessControl {
     const HttpRouter& router;
     const Clock& clock;
     metrics::Registry& registry;
+    SessionStore& sessions;
     Logger logger;
     std::function<void(store::AuditEntry)> record;  ///< to the audit log
     /// Waits until all changes are in state.db. Errors: why they are not.
@@ -100,6 +102,7 @@ class AccessControl {
   struct Options {
     Policy policy{};
     auth::Authenticator::Options authenticator{};
+    BrowserSessions::Options sessions{};
     auth::RateLimit per_identity{.burst = 0};
     auth::RateLimit per_address{.burst = 0};
   };
@@ -120,6 +123,8 @@ class AccessControl {
   LocalAccess& local() { return local_; }
   /// Null before enable().
   auth::Authenticator* authenticator() { return authenticator_ ? &*authenticator_ : nullptr; }
+  /// After enable().
+  BrowserSessions& sessions() { return *sessions_; }
 
   /// Verifies a name and a password from the login form, and records the login.
   Task<auth::Authenticator::Resolution> log_in(const net::Request& request, std::string user,
@@ -131,7 +136,7 @@ class AccessControl {
   /// For net::HttpServer::Handler.
   Task<net::Response> handle(const net::Request& request);
   /// Only authenticates the client, for a request that another monitor answers. Returns the caller,
-  /// or the refusal of an invalid credential.
+  /// or the refusal of an invalid credential or of a session that cannot be checked.
   Task<std::variant<Caller, net::Response>> identify(const net::Request& request);
   /// A request without credentials, whose client another monitor has authenticated as `who`.
   Task<net::Response> handle_forwarded(const net::Request& request,
@@ -169,6 +174,7 @@ class AccessControl {
   Policy policy_;
   std::shared_ptr<const auth::Roles> roles_;
   std::optional<auth::Authenticator> authenticator_;
+  std::optional<BrowserSessions> sessions_;
   std::optional<auth::TokenBuckets> identities_;
   std::optional<auth::TokenBuckets> addresses_;
   auth::TokenBuckets logged_;    ///< refusals in the log, by address and reason

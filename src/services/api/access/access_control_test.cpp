@@ -108,10 +108,16 @@ class AccessControlTest : public testing::Test {
   std::map<std::string, std::string> tokens_;
   bool loopback_ = false;
   bool disk_is_full_ = false;
+  StoredSessions sessions_{{.clock = clock_,
+                            .save = [](const store::Change&) {},
+                            .saved = [this] { return save(); },
+                            .on_logout = [](const std::string&) {}},
+                           {}};
   AccessControl access_{
       {.router = router_,
        .clock = clock_,
        .registry = registry_,
+       .sessions = sessions_,
        .logger = {},
        .record = [this](store::AuditEntry entry) { audit_.push_back(std::move(entry)); },
        .saved = [this]() -> Task<Result<void>> { return save(); }}};

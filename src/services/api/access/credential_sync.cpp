@@ -65,7 +65,7 @@ AccessControl::Options access_options(const ApiSettings& api, const std::string&
                      .anonymous_role = api.anonymous_role,
                      .trusts_plain_http = settings.allow_plain_http,
                      .external_url = external_url},
-          .authenticator = {.sessions = {.keep = settings.session, .secure = has_https}},
+          .sessions = {.keep = settings.session, .secure = has_https},
           .per_identity = rate_limit(settings.max_rate),
           .per_address = rate_limit(settings.max_address_rate)};
 }

@@ -27,6 +27,30 @@ Error too_many_logins(std::size_t limit) {
           fmt::format("too many concurrent logins (the limit is {}): try again", limit)};
 }
 
+// The token endpoint gives its reason in the body (RFC 6749, 5.2), and the userinfo endpoint may
+// give it only in a header (RFC 6750, 3).
+Error issuer_refusal(const net::HttpReply& reply) {
+  auto reason = auth::oauth_error_in(reply.body);
+  const auto challenge = reply.header("www-authenticate");
+  if (const auto at = challenge.find("error="); reason.empty() && at != std::string_view::npos)
+    reason = challenge.substr(at);
+  return {ErrorCode::kPermissionDenied,
+          fmt::format("The issuer refused the monitor's request with status {}{}{}", reply.status,
+                      reason.empty() ? "" : ": ", reason)};
+}
+
+// The message is shown to a client that is not logged in, and an issuer may quote what it received.
+Error without_client_secret(Error error, const Secret& secret) {
+  if (secret.empty()) return error;
+  const auto mask = fmt::to_string(secret);
+  for (const auto& form : {secret.reveal(), net::percent_encoded(secret.reveal())}) {
+    for (auto at = error.message.find(form); at != std::string::npos;
+         at = error.message.find(form, at + mask.size()))
+      error.message.replace(at, form.size(), mask);
+  }
+  return error;
+}
+
 }  // namespace
 
 Issuers::Issuers(net::HttpClient& http, std::vector<Issuer> issuers)
@@ -38,8 +62,9 @@ Task<Result<std::string>> Issuers::send(net::HttpRequest request) {
   const auto deadline = std::chrono::steady_clock::now() + kIssuerTimeout;
   auto reply = co_await http_.send(std::move(request), deadline);
   if (!reply) co_return std::move(reply).error();
-  // OAuth errors are in the body of a 400.
-  if (reply->status != 200 && reply->status != 400)
+  if (reply->status == 400 || reply->status == 401 || reply->status == 403)
+    co_return issuer_refusal(*reply);
+  if (reply->status != 200)
     co_return Error{ErrorCode::kUnavailable,
                     fmt::format("{} responded with status {}", what, reply->status)};
   co_return std::move(reply->body);
@@ -97,8 +122,9 @@ Task<Result<auth::OidcTokens>> Issuers::redeem(std::size_t issuer, std::string f
     request.password = Secret(net::percent_encoded(client.client_secret.reveal()));
   }
   const auto body = co_await send(std::move(request));
-  if (!body) co_return body.error();
-  co_return auth::parse_token_answer(*body);
+  auto tokens = body ? auth::parse_token_answer(*body) : Result<auth::OidcTokens>(body.error());
+  if (!tokens) co_return without_client_secret(tokens.error(), client.client_secret);
+  co_return tokens;
 }
 
 Task<Result<std::string>> Issuers::userinfo(std::size_t issuer, Secret access_token) {

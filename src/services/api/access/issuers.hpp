@@ -33,7 +33,8 @@ class Issuers {
 
   const std::vector<Issuer>& all() const { return issuers_; }
 
-  // Errors: kUnavailable: no response; kInvalidArgument: an invalid response.
+  // Errors: kUnavailable: no response; kInvalidArgument: an invalid response; kPermissionDenied: a
+  // refusal, with the issuer's reason.
 
   /// The keys that the issuer publishes.
   Task<Result<auth::KeySet>> fetch_keys(std::size_t issuer);

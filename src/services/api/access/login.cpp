@@ -1,15 +1,18 @@
 #include "api/access/login.hpp"
 
+#include <algorithm>
 #include <charconv>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "api/access/login_pages.hpp"
 #include "api/http/html_page.hpp"
 #include "api/http/parameters.hpp"
 #include "api/http/request_origin.hpp"
-#include "base/html_text.hpp"
+#include "base/ascii_case.hpp"
 #include "base/json_writer.hpp"
+#include "net/endpoint.hpp"
 #include "net/percent_encoding.hpp"
 
 namespace etcdmon::api {
@@ -20,11 +23,11 @@ using auth::OidcLogin;
 using net::Request;
 using net::Response;
 
-constexpr std::string_view kLoginCookie = "etcd-monitor-login";
-constexpr std::chrono::minutes kLoginTimeout{15};
-// The quorum bar of the dashboard.
-constexpr std::string_view kMark =
-    R"(<svg width="42" height="32" aria-hidden="true"><path d="M1 4h10v24H1zM14 4h10v24H14zM32 4h10v24H32zM27 0h1.5v32H27z"/></svg>)";
+constexpr std::string_view kLoginCookie = "etcd-monitor-login-";
+// A tab whose session has expired may wait at the issuer's page overnight.
+constexpr std::chrono::hours kLoginTimeout{24};
+// The cookies of abandoned logins must not fill the request header.
+constexpr std::size_t kMostUnfinishedLogins = 8;
 
 Response redirect(std::string where) {
   Response response;
@@ -44,6 +47,52 @@ Response disabled(const Request& request) {
                       request.path);
 }
 
+// The page that was asked for.
+std::string next_of(const Request& request) {
+  const auto next = request.parameter("next").value_or("/");
+  return std::string(auth::is_local_path(next) ? next : "/");
+}
+
+std::string with_next(std::string_view path, std::string_view next) {
+  return fmt::format("{}?next={}", path, net::percent_encoded(next));
+}
+
+// Without `api.auth.enabled`, the dashboard shows the command that logs in: only the browser knows
+// the address of the page, which is part of that command. `notice`: "out", "used", or empty.
+Response to_login_command(const Request& request, std::string_view notice) {
+  return redirect(fmt::format("{}{}{}",
+                              with_next(relative_link(request, "/ui/login"), next_of(request)),
+                              notice.empty() ? "" : "&", notice));
+}
+
+// Null: the caller has no session. Only a link's session counts beside an Authorization header,
+// which is then meant for a proxy.
+const auth::Identity* session_user(const Request& request, const Caller& caller) {
+  const auto* const who = caller.identity();
+  if (who == nullptr || who->how == auth::Proof::kCertificate) return nullptr;
+  return who->how == auth::Proof::kLink || !request.header("authorization") ? who : nullptr;
+}
+
+// Browsers ignore a secure cookie that arrives over plain HTTP, except from their own machine.
+bool would_lose_cookie(const Request& request, const PublicUrl& url) {
+  const auto origin = net::parse_endpoint(request.header("origin").value_or(""));
+  return url.external_url.starts_with("https://") && origin && origin->scheme_given &&
+         !origin->tls && !net::is_loopback(origin->host);
+}
+
+bool is_at_public_url(const Request& request, const PublicUrl& url) {
+  const auto root = url.for_client(request);
+  const auto start = root.find("://") + 3;
+  return equal_ignoring_case(std::string_view(root).substr(start, root.find('/', start) - start),
+                             request.header("host").value_or("localhost"));
+}
+
+// Each login has its own, because several tabs or monitors may start one at the same time.
+std::string login_cookie_name(std::string_view state) {
+  constexpr std::size_t kLetters = 12;
+  return fmt::format("{}{}", kLoginCookie, state.substr(0, kLetters));
+}
+
 void write_actions(JsonWriter& out, std::string_view name, const Caller& caller,
                    std::string_view cluster) {
   out.key(name).begin_array();
@@ -58,16 +107,18 @@ void write_actions(JsonWriter& out, std::string_view name, const Caller& caller,
 
 void Login::add_to(HttpRouter& router) {
   router.add({"GET", "/auth/login", Access::open(), "login page"}, this, &Login::show_form);
-  router.add({"POST", "/auth/login", Access::open(), "log in with a password",
-              HttpRouter::Changes::kNothingSaved},
-             this, &Login::log_in_with_password);
+  router.add(
+      {"POST", "/auth/login", Access::open(), "log in with a password or with the code of a link",
+       HttpRouter::Changes::kNothingSaved},
+      this, &Login::log_in);
   router.add({"GET", "/auth/callback", Access::open(), "redirect URI for OIDC issuers"}, this,
              &Login::handle_callback);
   router.add({"POST", "/auth/link", Access::monitor(auth::Action::kAdmin),
               "create a link that logs a browser in", HttpRouter::Changes::kNothingSaved},
              this, &Login::create_link);
-  router.add({"GET", "/auth/link", Access::open(), "log in with such a link"}, this,
-             &Login::log_in_with_link);
+  router.add(
+      {"GET", "/auth/link", Access::open(), "page of such a link, with a button that logs in"},
+      this, &Login::show_link);
   router.add({"GET", "/auth/logout", Access::open(), "logout page"}, this, &Login::show_logout);
   router.add(
       {"POST", "/auth/logout", Access::open(), "log out", HttpRouter::Changes::kNothingSaved}, this,
@@ -80,100 +131,82 @@ bool Login::has_browser_login(std::size_t issuer) const {
   return issuer < issuers_.all().size() && !issuers_.all()[issuer].client_id.empty();
 }
 
-Response Login::login_page(const Request& request, int status, std::string_view alert) const {
-  auto& authenticator = *access_.authenticator();
-  const auto next = net::percent_encoded(request.parameter("next").value_or("/"));
-  std::string body = fmt::format("<main class=\"login\">{}<h1>etcd-monitor</h1>\n", kMark);
-  if (const auto host = request.header("host"))
-    body += fmt::format("<p class=\"second\">Log in to {}.</p>\n", html_escaped(*host));
-  if (const auto session = authenticator.sessions().find(request, clock_.now()))
-    body += logout_form(session->subject);
-  bool has_issuer = false;
+Response Login::login_page(const Request& request, int status, std::string_view alert,
+                           const Attempt& attempt) const {
+  if (!access_.requires_credential())
+    return login_problem_page(status, alert, with_next("login", attempt.next), "Log in");
+  LoginForm form{.next = attempt.next,
+                 .alert = std::string(alert),
+                 .user = attempt.user,
+                 .has_users = access_.authenticator()->has_users()};
   for (std::size_t i = 0; i < issuers_.all().size(); ++i) {
-    if (!has_browser_login(i)) continue;
-    has_issuer = true;
-    body += fmt::format(
-        "<a class=\"button wide\" href=\"login?issuer={}&amp;next={}\">Continue with "
-        "{}</a>\n",
-        i, next, html_escaped(issuers_.all()[i].title));
+    if (has_browser_login(i)) form.issuers[i] = issuers_.all()[i].title;
   }
-  const auto problem =
-      alert.empty() ? "" : fmt::format("<p role=\"alert\">{}</p>\n", html_escaped(alert));
-  if (!access_.requires_credential()) {
-    const auto& command = access_.local_command();
-    body +=
-        problem + fmt::format(
-                      "<p>To log in, run this command on the monitor's host{}. It prints a "
-                      "link.</p>\n<p><code>{}</code></p>\n",
-                      command.program == LocalCommand().program ? ", as the monitor's user" : "",
-                      html_escaped(command.line("open")));
-  } else if (!authenticator.has_users()) {
-    body += problem;
-    if (!has_issuer)
-      body +=
-          "<p>There are no users yet. Create one with <code>etcd-monitor user add</code>.</p>\n";
-  } else {
-    if (has_issuer) body += "<hr>\n";
-    body += fmt::format(
-        R"(<form method="post" action="login?next={}"><label>Name<input name="user" autocomplete="username" required autofocus></label>
-<label>Password<input name="password" type="password" autocomplete="current-password" required></label>
-{}<button class="first wide">Log in</button></form>
-<p class="note">Need an account? An administrator can create one with <code>etcd-monitor user add</code>.</p>
-)",
-        next, problem);
-  }
-  return html_page(status, "etcd-monitor: log in", body + "</main>");
+  return login_form_page(request, status, form);
 }
 
-Response Login::refuse(const Request& request, int status, std::string_view why) const {
-  if (accepts_html(request)) return login_page(request, status, why);
+Response Login::refuse(const Request& request, int status, std::string_view why,
+                       const Attempt& attempt) const {
+  if (accepts_html(request)) return login_page(request, status, why, attempt);
   auto response = net::problem(status, net::reason_phrase(status), why, request.path);
   response.headers = {{"Cache-Control", "no-store"}, {"Vary", "Accept"}};
   return response;
 }
 
-Task<Response> Login::show_form(const Request& request) {
-  std::size_t methods = access_.authenticator()->has_users() ? 1 : 0;
-  std::size_t only = 0;
-  for (std::size_t i = 0; i < issuers_.all().size(); ++i) {
-    if (!has_browser_login(i)) continue;
-    ++methods;
-    only = i;
-  }
+Task<Response> Login::show_form(const Request& request, const Caller& caller) {
+  const bool logged_out = request.parameter("out").has_value();
+  if (!access_.requires_credential()) co_return to_login_command(request, logged_out ? "out" : "");
   if (const auto wanted = request.parameter("issuer")) {
     std::size_t issuer = issuers_.all().size();
     std::from_chars(wanted->data(), wanted->data() + wanted->size(), issuer);
     if (has_browser_login(issuer)) co_return co_await redirect_to_issuer(request, issuer);
   }
+  const Attempt attempt{.next = next_of(request)};
+  if (const auto* const who = session_user(request, caller))
+    co_return account_page(request, who->subject, attempt.next);
+  std::vector<std::size_t> offered;
+  for (std::size_t i = 0; i < issuers_.all().size(); ++i) {
+    if (has_browser_login(i)) offered.push_back(i);
+  }
   // After a logout, the issuer would log the user in again immediately.
-  const bool logged_out = request.parameter("out").has_value();
-  const bool logged_in =
-      access_.authenticator()->sessions().find(request, clock_.now()).has_value();
-  if (methods == 1 && !access_.authenticator()->has_users() && !logged_out && !logged_in)
-    co_return co_await redirect_to_issuer(request, only);
-  co_return login_page(request, 200, logged_out && !logged_in ? "You are logged out." : "");
+  if (offered.size() == 1 && !access_.authenticator()->has_users() && !logged_out)
+    co_return co_await redirect_to_issuer(request, offered.front());
+  co_return login_page(request, 200, logged_out ? "You are logged out." : "", attempt);
 }
 
-Response Login::unreachable(const Request& request, std::size_t issuer, std::string_view why) {
+Response Login::unreachable(const Request& request, std::size_t issuer, std::string_view why,
+                            const Attempt& attempt) {
   constexpr int kBadGateway = 502;
   access_.record_login(request, "", auth::Proof::kJwt, kBadGateway, why);
   return refuse(request, kBadGateway,
                 fmt::format("{} cannot be reached: try again later. The monitor's audit log has "
                             "the reason.",
-                            issuers_.all()[issuer].title));
+                            issuers_.all()[issuer].title),
+                attempt);
 }
 
 Task<Response> Login::redirect_to_issuer(const Request& request, std::size_t issuer) {
+  const Attempt attempt{.next = next_of(request)};
+  // The issuer returns to the public URL, so the cookie must be set there. Only once, because a
+  // proxy may rewrite `Host`.
+  if (!is_at_public_url(request, url_) && !request.parameter("moved"))
+    co_return redirect(fmt::format("{}{}&issuer={}&moved", url_.for_client(request),
+                                   with_next("/auth/login", attempt.next), issuer));
   const auto places = co_await issuers_.discovery(issuer);
   if (!places || places->authorization.empty())
     co_return unreachable(request, issuer,
-                          places ? "it has no authorization_endpoint" : places.error().message);
-  const auto login = OidcLogin::begin(issuer, request.parameter("next").value_or("/"));
+                          places ? "it has no authorization_endpoint" : places.error().message,
+                          attempt);
+  const auto login = OidcLogin::begin(issuer, attempt.next);
   auto client = client_of(request, issuer);
   if (client.scope.empty()) client.scope = OidcLogin::usual_scope(places->scopes);
   auto response = redirect(login.authorization_url(places->authorization, client));
-  response.headers.push_back({"Set-Cookie", access_.authenticator()->sessions().cookie(
-                                                kLoginCookie, login.cookie(), kLoginTimeout)});
+  const auto& sessions = access_.sessions();
+  response.headers.push_back({"Set-Cookie", sessions.cookie(login_cookie_name(login.state()),
+                                                            login.cookie(), kLoginTimeout)});
+  const auto unfinished = sessions.cookies_of(request, kLoginCookie);
+  for (std::size_t i = 0; i + kMostUnfinishedLogins <= unfinished.size(); ++i)
+    response.headers.push_back({"Set-Cookie", sessions.cookie(unfinished[i].name, "", {})});
   co_return response;
 }
 
@@ -185,19 +218,36 @@ OidcLogin::Client Login::client_of(const Request& request, std::size_t issuer) c
           .has_secret = !known.client_secret.empty()};
 }
 
-Task<Response> Login::log_in_with_password(const Request& request) {
-  if (!access_.requires_credential()) co_return disabled(request);
-  if (is_cross_site(request)) co_return refuse_cross_site(request);
+Task<Response> Login::log_in(const Request& request) {
   Request form;
   net::parse_target("/?" + request.body, form.path, form.query);
+  const auto code = form.parameter("code");
+  if (would_lose_cookie(request, url_)) {
+    const auto root = url_.for_client(request);
+    auto link = root + with_next(code ? "/auth/link" : "/auth/login", next_of(request));
+    if (code) link += "&code=" + net::percent_encoded(*code);
+    co_return login_problem_page(
+        400, fmt::format("Logins require HTTPS, because alerts.external_url is {}.", root), link,
+        "Continue there");
+  }
+  if (code) co_return co_await log_in_with_link(request, std::string(*code));
   std::string user(form.parameter("user").value_or(""));
   Secret password{std::string(form.parameter("password").value_or(""))};
+  co_return co_await log_in_with_password(request, std::move(user), std::move(password));
+}
+
+Task<Response> Login::log_in_with_password(const Request& request, std::string user,
+                                           Secret password) {
+  if (!access_.requires_credential()) co_return disabled(request);
+  if (is_cross_site(request)) co_return refuse_cross_site(request);
+  const Attempt attempt{.next = next_of(request), .user = user};
   auto verdict = co_await access_.log_in(request, std::move(user), std::move(password));
   if (const auto* refusal = std::get_if<auth::Refusal>(&verdict)) {
     const int status = refusal->response.status;
     auto response = refuse(
         request, status,
-        status == 429 ? "Too many logins: try again later." : "Invalid user name or password.");
+        status == 429 ? "Too many logins: try again later." : "Invalid user name or password.",
+        attempt);
     for (const auto& field : refusal->response.headers) {
       // For "Basic", the browser would open its own login dialog over the page.
       if (field.name == "Retry-After" || field.value.starts_with("Bearer "))
@@ -205,16 +255,19 @@ Task<Response> Login::log_in_with_password(const Request& request) {
     }
     co_return response;
   }
-  co_return start_session(request, std::get<auth::Identity>(verdict), {},
-                          request.parameter("next").value_or("/"));
+  co_return co_await start_session(request, std::get<auth::Identity>(verdict), "", attempt);
 }
 
-Response Login::start_session(const Request& request, const auth::Identity& who,
-                              std::string_view issuer, std::string_view next) {
-  auto response = redirect(relative_link(request, auth::is_local_path(next) ? next : "/"));
-  auto& authenticator = *access_.authenticator();
-  response.headers.push_back({"Set-Cookie", authenticator.open_session(who, issuer, clock_.now())});
-  return response;
+Task<Response> Login::start_session(const Request& request, auth::Identity who, std::string issuer,
+                                    Attempt attempt) {
+  auto proof = access_.authenticator()->proof_of(who, issuer);
+  auto cookie = co_await access_.sessions().open(request, std::move(who), std::move(proof));
+  if (!cookie)
+    co_return refuse(request, 503, fmt::format("The login failed: {}.", cookie.error().message),
+                     attempt);
+  auto response = redirect(relative_link(request, attempt.next));
+  response.headers.push_back({"Set-Cookie", *std::move(cookie)});
+  co_return response;
 }
 
 // A session would outlive the revocation of any other credential.
@@ -230,43 +283,63 @@ Response Login::create_link(const Request& request, const Caller& caller) {
   return json_response(200, out.end_object().take());
 }
 
-Response Login::log_in_with_link(const Request& request) {
-  // Link checkers must not use it up.
-  if (request.method == "HEAD") return html_page(200, "etcd-monitor: log in", {});
-  if (!links_.redeem(request.parameter("code").value_or(""), clock_.now().steady)) {
-    access_.record_login(request, "", auth::Proof::kLink, 403, "unknown_link");
-    return refuse(request, 403, "This link has expired or has already been used.");
-  }
+Response Login::show_link(const Request& request, const Caller& caller) {
+  const auto code = request.parameter("code").value_or("");
+  if (links_.is_valid(code, clock_.now().steady))
+    return login_link_page(request, code, next_of(request));
+  // The browser that has used the link has opened it again.
+  if (const auto* const who = session_user(request, caller))
+    return account_page(request, who->subject, next_of(request));
+  return refuse_link(request);
+}
+
+Task<Response> Login::log_in_with_link(const Request& request, std::string code) {
+  if (!links_.redeem(code, clock_.now().steady)) co_return refuse_link(request);
   const auto who = auth::local_identity(auth::Proof::kLink);
   access_.record_login(request, who.subject, who.how, 200);
-  return start_session(request, who, {}, request.parameter("next").value_or("/"));
+  const Attempt attempt{.next = next_of(request)};
+  co_return co_await start_session(request, who, "", attempt);
+}
+
+Response Login::refuse_link(const Request& request) {
+  access_.record_login(request, "", auth::Proof::kLink, 403, "unknown_link");
+  if (accepts_html(request) && !access_.requires_credential())
+    return to_login_command(request, "used");
+  return refuse(request, 403, "This link has expired or has already been used.",
+                {.next = next_of(request)});
 }
 
 Task<Response> Login::handle_callback(const Request& request) {
   if (!access_.requires_credential()) co_return disabled(request);
-  const auto cookie = access_.authenticator()->sessions().cookie_of(request, kLoginCookie);
-  const auto login = cookie ? OidcLogin::from_cookie(*cookie) : std::nullopt;
-  const bool valid = login && has_browser_login(login->issuer()) &&
-                     login->is_answered_by(request.parameter("state").value_or(""));
-  if (!valid)
+  const auto state = request.parameter("state").value_or("");
+  const auto cookies = access_.sessions().cookies_of(request, login_cookie_name(state));
+  const auto login = cookies.empty() ? std::nullopt : OidcLogin::from_cookie(cookies.front().value);
+  if (!login || !has_browser_login(login->issuer()) || !login->is_answered_by(state)) {
+    const Attempt unknown{.next = "/"};
     co_return refuse(
         request, 400,
-        "This login has expired, or was started in another browser: open /auth/login again.");
-  const auto issuer = issuers_.all()[login->issuer()].url;
-  auto who = co_await redeem(request, *login);
+        "This login has expired, or was started in another browser: open /auth/login again.",
+        unknown);
+  }
+  auto response = co_await finish_oidc_login(request, *login);
+  response.headers.push_back(
+      {"Set-Cookie", access_.sessions().cookie(login_cookie_name(state), "", {})});
+  co_return response;
+}
+
+Task<Response> Login::finish_oidc_login(const Request& request, const OidcLogin& login) {
+  const Attempt attempt{.next = login.next()};
+  auto who = co_await redeem(request, login);
   if (who && who->roles.empty())
     who = Error{
         ErrorCode::kPermissionDenied,
         fmt::format("{} has no role here: none of their groups is mapped to one", who->subject)};
   if (!who && !is_for_users(who.error()))
-    co_return unreachable(request, login->issuer(), who.error().message);
+    co_return unreachable(request, login.issuer(), who.error().message, attempt);
   access_.record_login(request, who ? who->subject : "", auth::Proof::kJwt, who ? 200 : 403,
                        who ? "" : who.error().message);
-  if (!who) co_return refuse(request, 403, who.error().message);
-  auto response = start_session(request, *who, issuer, login->next());
-  response.headers.push_back({"Set-Cookie", access_.authenticator()->sessions().cookie(
-                                                kLoginCookie, "", std::chrono::seconds(0))});
-  co_return response;
+  if (!who) co_return refuse(request, 403, who.error().message, attempt);
+  co_return co_await start_session(request, *who, issuers_.all()[login.issuer()].url, attempt);
 }
 
 Task<Result<auth::Identity>> Login::redeem(const Request& request, const OidcLogin& login) {
@@ -325,21 +398,34 @@ Task<Result<auth::Claims>> Login::verified(std::size_t issuer, const OidcLogin& 
 }
 
 // Only a POST logs out: a page of another site can cause a GET.
-Response Login::show_logout(const Request& request) const {
-  return login_page(request, 200, {});
+Response Login::show_logout(const Request& request, const Caller& caller) const {
+  if (const auto* const who = session_user(request, caller))
+    return account_page(request, who->subject, "/");
+  return login_page(request, 200, "You are not logged in.", {.next = "/"});
 }
 
-Response Login::log_out(const Request& request, const Caller& caller) {
-  if (is_cross_site(request)) return refuse_cross_site(request);
+Task<Response> Login::log_out(const Request& request, const Caller& caller) {
+  if (is_cross_site(request)) co_return refuse_cross_site(request);
   const auto everywhere = boolean_parameter(request, "everywhere");
-  if (!everywhere) return refusal(request, everywhere.error());
-  auto& sessions = access_.authenticator()->sessions();
-  if (*everywhere && (caller.identity() == nullptr ||
-                      !sessions.close_all(request, *caller.identity(), clock_.now())))
-    return refuse(request, 401, "You must be logged in to log out everywhere.");
+  if (!everywhere) co_return refusal(request, everywhere.error());
+  std::optional<auth::Identity> user;
+  if (*everywhere && caller.identity() != nullptr) user = *caller.identity();
+  const auto logout = co_await access_.sessions().close(request, std::move(user));
+  const Attempt again{.next = "/"};
+  if (!logout)
+    co_return refuse(request, 503, fmt::format("The logout failed: {}.", logout.error().message),
+                     again);
+  if (*everywhere && !logout->had_session)
+    co_return refuse(request, 401, "You must be logged in to log out everywhere.", again);
   auto response = redirect(relative_link(request, "/auth/login?out"));
-  response.headers.push_back({"Set-Cookie", sessions.close(request)});
-  return response;
+  if (!logout->unsaved.empty())
+    response = refuse(request, 503,
+                      fmt::format("You are logged out, but this has not been saved yet, so a copy "
+                                  "of your session may work again after a restart: {}",
+                                  logout->unsaved),
+                      again);
+  if (!logout->set_cookie.empty()) response.headers.push_back({"Set-Cookie", logout->set_cookie});
+  co_return response;
 }
 
 Response Login::show_identity(const Caller& caller) const {

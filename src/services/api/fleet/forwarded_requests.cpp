@@ -42,6 +42,11 @@ Task<> ForwardedRequests::answer(std::string message, store::FleetServer::Writer
   auto parsed = parse_fleet_message(message);
   if (!parsed) co_return reply.write(to_text(net::problem(503, parsed.error().message)), true);
   for (auto& entry : parsed->audit) parts_.record(std::move(entry));
+  if (parsed->session) {
+    const auto session =
+        co_await parts_.sessions.answer(*std::move(parsed->session), parsed->request.deadline);
+    co_return reply.write(to_text(session.value_or(SessionReply())), true);
+  }
   if (parsed->request.method.empty()) co_return reply.write(to_text(net::Response()), true);
   auto response = co_await parts_.handle(parsed->request, std::move(parsed->who));
   if (response.events) {

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "api/access/session_store.hpp"
 #include "api/http/gzip.hpp"
 #include "async/task.hpp"
 #include "auth/roles.hpp"
@@ -26,6 +27,7 @@ class ForwardedRequests {
     Executor executor;
     store::PostgresOptions postgres;
     const store::Ownership& fleet;
+    SessionStore& sessions;
     /// Handles a request of a client that the standby has authenticated.
     std::function<Task<net::Response>(const net::Request& request,
                                       std::optional<auth::Identity> who)>

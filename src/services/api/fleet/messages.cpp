@@ -62,6 +62,25 @@ auth::Identity read_identity(const json& in) {
   return who;
 }
 
+json session_json(const SessionRequest& request) {
+  json out{{"action", static_cast<int>(request.action)},
+           {"digests", request.digests},
+           {"proof", request.proof}};
+  if (request.who) out["who"] = identity_json(*request.who);
+  return out;
+}
+
+SessionRequest read_session(const json& in) {
+  using Action = SessionRequest::Action;
+  const int action = in.at("action");
+  const bool is_known = action >= 0 && action <= static_cast<int>(Action::kCloseAll);
+  SessionRequest request{.action = is_known ? static_cast<Action>(action) : Action::kFind,
+                         .digests = in.at("digests").get<std::vector<std::string>>(),
+                         .proof = in.at("proof").get<std::string>()};
+  if (in.contains("who")) request.who = read_identity(in["who"]);
+  return request;
+}
+
 json audit_json(const store::AuditEntry& entry) {
   return {{"at", to_milliseconds(entry.at)}, {"who", entry.who},   {"how", entry.how},
           {"remote", entry.remote},          {"what", entry.what}, {"target", entry.target},
@@ -115,6 +134,7 @@ std::string to_text(const FleetMessage& message) {
   head["timeout_ms"] = std::chrono::floor<milliseconds>(left).count();
   if (message.who) head["who"] = identity_json(*message.who);
   for (const auto& entry : message.audit) head["audit"].push_back(audit_json(entry));
+  if (message.session) head["session"] = session_json(*message.session);
   return with_body(head, request.body);
 }
 
@@ -137,6 +157,7 @@ Result<FleetMessage> parse_fleet_message(std::string_view text) {
     if (head.contains("who")) message.who = read_identity(head["who"]);
     for (const auto& entry : head.value("audit", json::array()))
       message.audit.push_back(read_audit(entry));
+    if (head.contains("session")) message.session = read_session(head["session"]);
     return message;
   });
 }
@@ -158,6 +179,22 @@ Result<FleetResponse> parse_fleet_response(std::string_view text) {
     parsed.response.body = body;
     parsed.has_events = head.at("events");
     return parsed;
+  });
+}
+
+std::string to_text(const SessionReply& reply) {
+  json head{{"cookie_id", reply.cookie_id}, {"unsaved", reply.unsaved}};
+  if (reply.who) head["who"] = identity_json(*reply.who);
+  return with_body(head, {});
+}
+
+Result<SessionReply> parse_session_reply(std::string_view text) {
+  return parsed(text, [](const json& head, std::string_view /*body*/) {
+    SessionReply reply;
+    reply.cookie_id = head.at("cookie_id");
+    reply.unsaved = head.at("unsaved");
+    if (head.contains("who")) reply.who = read_identity(head["who"]);
+    return reply;
   });
 }
 

@@ -1,5 +1,7 @@
 #include "api/fleet/messages.hpp"
 
+#include <tuple>
+
 #include <gtest/gtest.h>
 
 #include "api/testing/answer.hpp"
@@ -49,6 +51,21 @@ TEST(FleetMessages, OlderMonitorsDoNotTakeAVisitorForAnAdministrator) {
   FleetMessage sent{.request = test::request_to("POST", "/api/v1/silences")};
   sent.request.loopback = true;
   EXPECT_FALSE(parse_fleet_message(to_text(sent))->request.loopback);
+}
+
+TEST(FleetMessages, CarrySessions) {
+  const auto who = auth::local_identity(auth::Proof::kLink);
+  const SessionRequest sent{
+      .action = SessionRequest::Action::kOpen, .digests = {"a", "b"}, .who = who, .proof = "p"};
+  const auto got = parse_fleet_message(to_text(FleetMessage{.session = sent})).value().session;
+  ASSERT_TRUE(got);
+  EXPECT_EQ(std::tie(got->action, got->digests, got->who, got->proof),
+            std::tie(sent.action, sent.digests, sent.who, sent.proof));
+  const SessionReply answer{.who = who, .cookie_id = "1f", .unsaved = "full"};
+  const auto reply = parse_session_reply(to_text(answer)).value();
+  EXPECT_EQ(std::tie(reply.who, reply.cookie_id, reply.unsaved),
+            std::tie(answer.who, answer.cookie_id, answer.unsaved));
+  EXPECT_FALSE(parse_session_reply(to_text(net::Response()))) << "the reply of 0.10.0";
 }
 
 TEST(FleetMessages, AuditEntriesKeepTheirTimeAndClient) {

@@ -26,13 +26,4 @@ net::Response html_page(int status, std::string_view title, std::string_view con
   return response;
 }
 
-std::string logout_form(std::string_view user) {
-  return fmt::format(
-      "<form method=\"post\" action=\"logout\"><p>Logged in as {}</p>"
-      "<button class=\"wide\">Log out</button>"
-      "<button class=\"wide\" formaction=\"logout?everywhere=true\">Log out everywhere"
-      "</button></form>\n",
-      html_escaped(user));
-}
-
 }  // namespace etcdmon::api

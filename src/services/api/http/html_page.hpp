@@ -14,7 +14,4 @@ bool accepts_html(const net::Request& request);
 /// `content` is HTML, `title` is text.
 net::Response html_page(int status, std::string_view title, std::string_view content);
 
-/// "Logged in as ann", with buttons that log out here and everywhere.
-std::string logout_form(std::string_view user);
-
 }  // namespace etcdmon::api

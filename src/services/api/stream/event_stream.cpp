@@ -99,6 +99,13 @@ void EventStream::send_heartbeat() {
   std::erase_if(clients_, [](const Client& client) { return client.sink->ended(); });
 }
 
+void EventStream::disconnect(std::string_view user) {
+  for (auto& client : clients_) {
+    const auto* const who = client.caller.identity();
+    if (who != nullptr && who->subject == user) client.sink->end();
+  }
+}
+
 net::Response EventStream::answer(const net::Request& request, const Caller& caller) {
   std::string cluster;
   if (request.parameter("cluster")) {

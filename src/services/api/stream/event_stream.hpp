@@ -51,6 +51,8 @@ class EventStream {
   Task<> run();
   /// Sends one heartbeat, and disconnects clients that have to authenticate again.
   void send_heartbeat();
+  /// Disconnects the clients of this user. Those whose credentials are still valid resume.
+  void disconnect(std::string_view user);
 
   void publish(const model::ClusterView& view);
   void publish(const model::AlertEvent& event);
