@@ -16,7 +16,7 @@ const PAGES = [
   "maintenance",
   "members",
 ] as const;
-export type Page = (typeof PAGES)[number] | "settings" | "audit" | "manual" | "unknown";
+export type Page = (typeof PAGES)[number] | "settings" | "audit" | "login" | "manual" | "unknown";
 
 export interface View {
   page: Page;
@@ -49,7 +49,8 @@ export function viewOf(path: string, search = ""): View {
     .map(decoded);
   const cluster = segments[0] === "c" && segments[1] !== undefined ? segments[1] : null;
   const [name = "overview", id = null, ...rest] = cluster === null ? segments : segments.slice(2);
-  const known = name === "settings" || name === "audit" ? name : PAGES.find((page) => page === name);
+  const known =
+    name === "settings" || name === "audit" || name === "login" ? name : PAGES.find((page) => page === name);
   const page = known === undefined || rest.length > 0 ? "unknown" : known;
   return { page, cluster, id, parameters: new URLSearchParams(search) };
 }

@@ -8,14 +8,15 @@ import { NoHeadline } from "./components/headline";
 import { Notice } from "./components/notice";
 import { Shortcuts, useShortcuts } from "./components/shortcuts";
 import { ShownCluster } from "./components/shown_cluster";
-import { Problem } from "./data/client";
 import { useAlertStory, useClusters, useMe } from "./data/cluster";
 import { useIncident } from "./data/incidents";
 import { useMaintenance } from "./data/maintenance";
-import { loginAddress, useConnection } from "./data/page";
+import { useConnection } from "./data/page";
+import { needsLogin } from "./data/resources";
 import { isVisitor } from "./data/rights";
-import { followChanges } from "./data/stream";
-import type { ClusterSummary } from "./data/types";
+import { FormerUser, useTypedText } from "./data/session";
+import { followChanges, tryAgain } from "./data/stream";
+import type { ClusterSummary, Me } from "./data/types";
 import { AlertScreen } from "./screens/alert";
 import { Alerts } from "./screens/alerts";
 import { AuditScreen } from "./screens/audit";
@@ -26,12 +27,12 @@ import { EventsScreen } from "./screens/events";
 import { IncidentScreen } from "./screens/incident";
 import { IncidentsScreen } from "./screens/incidents";
 import { KeysScreen } from "./screens/keys";
+import { LoginRequired, LoginScreen } from "./screens/login";
 import { MaintenanceScreen, OneMaintenance } from "./screens/maintenance";
 import { ManualScreen } from "./screens/manual";
 import { MemberScreen } from "./screens/member";
 import { Metrics } from "./screens/metrics";
 import { Overview } from "./screens/overview";
-import { PublicOverview } from "./screens/public_overview";
 import { RepairsScreen } from "./screens/repairs";
 import { Settings } from "./screens/settings";
 
@@ -187,18 +188,40 @@ function PublicManual({ view }: { view: View }) {
   );
 }
 
-function ToLoginPage() {
-  useEffect(() => location.assign(loginAddress()), []);
-  return <Loading />;
+/** If the session ends while a field has text, the dashboard is only hidden, until the same user is back. */
+function AfterLogin({ view, me, isOut }: { view: View; me: Me | undefined; isOut: boolean }) {
+  const hasTypedText = useTypedText();
+  const last = useRef<{ user?: Me; logins: number }>({ logins: 0 });
+  const { user } = last.current;
+  if (!isOut && me) {
+    if (user?.name && me.name && user.name !== me.name) last.current.logins += 1;
+    last.current.user = me;
+  }
+  const keepsText = isOut && user !== undefined && hasTypedText();
+  useEffect(() => {
+    if (keepsText) return tryAgain;
+  }, [keepsText]);
+  return (
+    <>
+      {isOut && <LoginRequired me={me} keepsText={keepsText} />}
+      {(!isOut || keepsText) && (
+        <div hidden={isOut}>
+          <FormerUser.Provider value={isOut ? user : undefined}>
+            <Dashboard key={last.current.logins} view={view} />
+          </FormerUser.Provider>
+        </div>
+      )}
+    </>
+  );
 }
 
 export function App() {
   const view = useView();
   const { data: me, problem } = useMe();
   const isManual = view.page === "manual";
+  if (view.page === "login") return me ? <LoginScreen me={me} view={view} /> : <Loading />;
   if (isManual && !me && !problem) return <Loading />;
-  if (!isManual && problem instanceof Problem && problem.status === 401) return <ToLoginPage />;
-  if (!me || !isVisitor(me)) return <Dashboard view={view} />;
-  if (isManual) return <PublicManual view={view} />;
-  return me.local_command ? <PublicOverview me={me} command={me.local_command} /> : <ToLoginPage />;
+  const isOut = me !== undefined && isVisitor(me);
+  if (isManual && isOut) return <PublicManual view={view} />;
+  return <AfterLogin view={view} me={me} isOut={isOut || (!isManual && needsLogin(problem))} />;
 }

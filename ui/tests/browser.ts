@@ -24,9 +24,10 @@ export async function pageUrl(monitor: string): Promise<string> {
   return `http://127.0.0.1:${server.address().port}`;
 }
 
-export async function startBrowser(): Promise<Browser> {
+/** `wrap` returns the program to start in the place of Chromium. */
+export async function startBrowser(wrap = (chromium: string) => chromium): Promise<Browser> {
   if (!existsSync(CHROMIUM)) throw new Error(`${CHROMIUM} is missing: scripts/install-deps.sh --test installs it`);
-  return chromium.launch({ executablePath: CHROMIUM, args: ["--no-sandbox"] });
+  return chromium.launch({ executablePath: wrap(CHROMIUM), args: ["--no-sandbox"] });
 }
 
 export async function openTab(browser: Browser, url: string, options: BrowserContextOptions = {}): Promise<Tab> {

@@ -6,7 +6,7 @@ import { waitFor } from "../dev/cluster.mjs";
 
 // Reserved for tests of networks (RFC 2544).
 const addressOf = (host: number) => `198.18.0.${host}`;
-const MONITOR = 254;
+export const MONITOR_ADDRESS = addressOf(254);
 
 export class Network {
   private readonly namespaces: ChildProcess[] = [];
@@ -18,7 +18,7 @@ export class Network {
     }
     const network = new Network();
     execFileSync("ip", ["link", "add", "br0", "type", "bridge"]);
-    execFileSync("ip", ["addr", "add", `${addressOf(MONITOR)}/24`, "dev", "br0"]);
+    execFileSync("ip", ["addr", "add", `${MONITOR_ADDRESS}/24`, "dev", "br0"]);
     execFileSync("ip", ["link", "set", "br0", "up"]);
     for (let index = 0; index < members; index += 1) await network.add(index);
     return network;

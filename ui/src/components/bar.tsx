@@ -150,16 +150,14 @@ export function Bar({ shown }: { shown: string | null }) {
   );
 }
 
-/** For a reader of the manual who is not logged in. */
-export function PublicBar() {
+/** For a browser that is not logged in. */
+export function PublicBar({ offersLogin = true }: { offersLogin?: boolean }) {
   return (
     <header className="bar">
       <a className="scope" href={address(null)}>
         etcd-monitor
       </a>
-      <div className="right">
-        <a href={loginAddress()}>Log in</a>
-      </div>
+      <div className="right">{offersLogin && <a href={loginAddress()}>Log in</a>}</div>
     </header>
   );
 }

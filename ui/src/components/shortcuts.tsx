@@ -78,7 +78,7 @@ export function useShortcuts(cluster: string | null): void {
     let prefix = false;
     const handle = (event: KeyboardEvent) => {
       if (event.ctrlKey || event.metaKey || event.altKey || isTyping(event.target) || shortcutsAreOff()) return;
-      if (document.querySelector("dialog[open]")) return;
+      if (document.querySelector("dialog[open], [hidden] > .page")) return;
       const page = PAGES[event.key];
       if (prefix) {
         prefix = false;

@@ -2,11 +2,11 @@
 import { useCallback, useSyncExternalStore } from "react";
 import { serverClock } from "./clock";
 import { type Fault, LATE, type Options, type Resource, Resources } from "./resources";
-import { currentPath, onMonitor } from "./root";
+import { currentPage, onMonitor } from "./root";
 
 /** The login leads back to this page. */
 export function loginAddress(): string {
-  return onMonitor(`/auth/login?next=${encodeURIComponent(currentPath() + location.search)}`);
+  return onMonitor(`/auth/login?next=${encodeURIComponent(currentPage())}`);
 }
 
 export const ME = "/auth/me";

@@ -90,6 +90,9 @@ const NO_ANSWER = new Error("etcd-monitor did not respond");
 /** The same request can succeed later. */
 const isTemporary = (error: unknown) => !(error instanceof Problem) || error.status >= 500 || error.status === 429;
 
+/** The dashboard is then closed or hidden. A hidden one needs its data, or its forms would be closed. */
+export const needsLogin = (error: unknown) => error instanceof Problem && error.status === 401;
+
 export class Resources {
   private readonly entries = new Map<string, Entry>();
   private hidden = false;
@@ -270,7 +273,7 @@ export class Resources {
       entry.failures = 0;
     } catch (error) {
       entry.failures += 1;
-      const data = isTemporary(error) ? entry.resource.data : undefined;
+      const data = isTemporary(error) || needsLogin(error) ? entry.resource.data : undefined;
       if (error instanceof Problem) {
         this.refused(error.status);
         this.set(entry, { data, problem: error });

@@ -1,5 +1,6 @@
 // What the user of this page may do.
-import { useMe } from "./cluster";
+import { sentence } from "../text/sentence";
+import { useUser } from "./session";
 import type { Me } from "./types";
 
 export type Action = "read" | "alert" | "operate" | "keys" | "admin";
@@ -23,14 +24,14 @@ export const isVisitor = (me: Me): boolean =>
 
 function reasonFor(me: Me | undefined, action: Action): string {
   if (!me) return "Loading your permissions.";
-  if (me.read_only) return `Your access is read-only, because ${me.read_only}.`;
+  if (me.read_only) return sentence(me.read_only);
   return me.name === null && !me.authentication
     ? `Log in to get the permission “${action}”.`
     : `Your roles do not include the permission “${action}”.`;
 }
 
 export function useRights(): Rights {
-  const me = useMe().data;
+  const me = useUser();
   const may = (action: Action, cluster?: string | null) => {
     const own = cluster ? me?.clusters.find((each) => each.name === cluster)?.may : undefined;
     return (own ?? me?.may ?? []).includes(action);

@@ -8,3 +8,6 @@ export const onMonitor = (path: string): string => ROOT + path;
 
 /** The path of this page, as the monitor knows it: "/ui/alerts". */
 export const currentPath = (): string => location.pathname.slice(ROOT.length);
+
+/** The same with the query and the fragment. */
+export const currentPage = (): string => currentPath() + location.search + location.hash;

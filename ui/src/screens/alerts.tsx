@@ -70,8 +70,11 @@ export function Alerts({ cluster }: { cluster: string | null }) {
   const firing = `${count(seriousOf(alerts).length, "alert")} firing${infos ? `, plus ${infos} informational` : ""}`;
   const isKnown = answer.data !== undefined && !answer.problem;
   usePageTitle(`${isKnown ? firing : "Alerts"}${cluster ? ` · ${cluster}` : ""}`);
+  const allowed = (cluster === null ? clusters : [cluster]).filter((name) => may("alert", name));
+  // A role for some clusters cannot silence all of them.
+  const silenced = may("alert") ? (cluster ?? "") : allowed[0];
   const choices = {
-    cluster: cluster === null ? clusters : [],
+    cluster: cluster === null ? allowed : [],
     rule: [...new Set(rules.map((rule) => rule.name))].sort((a, b) => a.localeCompare(b, "en")),
     subject: byName(members).map(nameOf),
   };
@@ -85,8 +88,8 @@ export function Alerts({ cluster }: { cluster: string | null }) {
           value={tab}
           onPick={(value) => setParameters({ tab: value === "now" ? null : value })}
         />
-        {may("alert", cluster) && (
-          <button type="button" onClick={() => setDraft({ silences: [matchersOf({ cluster: cluster ?? "" })] })}>
+        {silenced !== undefined && (
+          <button type="button" onClick={() => setDraft({ silences: [matchersOf({ cluster: silenced })] })}>
             New silence
           </button>
         )}

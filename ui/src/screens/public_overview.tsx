@@ -1,17 +1,13 @@
-// What a browser gets without a login: how to log in, and the state and figures of the clusters.
-import { useEffect } from "react";
-import { PublicBar } from "../components/bar";
+// What a browser gets without a login: the state and figures of the clusters.
+import { useCallback, useEffect, useState } from "react";
 import { Block } from "../components/block";
-import { Command } from "../components/command";
 import { QuorumBar, quorumOf, quorumText } from "../components/quorum_bar";
-import { usePageTitle } from "../components/title";
+import { Sign, toneOf } from "../components/sign";
 import { query } from "../data/client";
-import { ME, resources, useResource } from "../data/page";
-import type { ClusterStatus, CurrentMetrics, Me } from "../data/types";
-import { quoted } from "../text/shell";
+import { useResource } from "../data/page";
+import type { ClusterStatus, CurrentMetrics, Headline } from "../data/types";
+import { PUBLIC_ORDER, publicStateOf } from "../judge/public_state";
 import { milliseconds, number, size } from "../text/units";
-
-const LOGIN_CHECK = 3000;
 
 /** The fragment is not sent. It keeps these answers apart from the full ones that follow a login. */
 function usePublicPart<T>(page: string, cluster: string) {
@@ -50,16 +46,18 @@ function MemberFigures({ metrics, leader }: { metrics: CurrentMetrics; leader: s
   );
 }
 
-function PublicCluster({ name }: { name: string }) {
+function PublicCluster({ name, onTone }: { name: string; onTone: (name: string, tone: Headline["tone"]) => void }) {
   const status = usePublicPart<ClusterStatus>("cluster/status", name);
   const metrics = usePublicPart<CurrentMetrics>("metrics/current", name);
   // An old answer must not look like the present state.
   const known = status.problem ? undefined : status.data;
   const quorum = quorumOf(known);
+  const { text, tone } = publicStateOf(known, metrics.problem ? undefined : metrics.data);
+  useEffect(() => onTone(name, tone), [name, tone, onTone]);
   return (
     <section className="section">
       <h2>
-        {name}: {known?.state ?? "unknown"}
+        <Sign tone={toneOf(tone)} /> {name}: {text}
       </h2>
       <p>
         <QuorumBar quorum={quorum} /> <span aria-hidden="true">{quorumText(quorum)}</span>
@@ -71,31 +69,15 @@ function PublicCluster({ name }: { name: string }) {
   );
 }
 
-export function PublicOverview({ me, command }: { me: Me; command: NonNullable<Me["local_command"]> }) {
-  usePageTitle("etcd-monitor: log in");
-  // The link may be opened in another tab.
-  useEffect(() => {
-    const timer = setInterval(() => resources.refresh(ME), LOGIN_CHECK);
-    return () => clearInterval(timer);
-  }, []);
-  const page = location.origin + location.pathname + location.search;
-  const where = command.program.startsWith("kubectl ") ? "" : " on the monitor’s host";
-  const asWhom = command.program === "etcd-monitor" ? ", as the user that runs the monitor" : "";
-  return (
-    <div className="page">
-      <PublicBar />
-      <main>
-        <div className="title">
-          <div>
-            <h1>Log in to see alerts, causes and next steps</h1>
-            <p>{`Run this command${where}${asWhom}. It prints a link that logs you in and returns to this page.`}</p>
-          </div>
-        </div>
-        <Command text={`${command.program} open ${quoted(page)}${command.flags}`} />
-        {me.clusters.map(({ name }) => (
-          <PublicCluster key={name} name={name} />
-        ))}
-      </main>
-    </div>
+/** The worst come first. */
+export function PublicOverview({ clusters }: { clusters: readonly string[] }) {
+  const [tones, setTones] = useState<ReadonlyMap<string, Headline["tone"]>>(new Map());
+  const setTone = useCallback(
+    (name: string, tone: Headline["tone"]) => setTones((all) => new Map(all).set(name, tone)),
+    [],
   );
+  const rank = (name: string) => PUBLIC_ORDER.indexOf(tones.get(name) ?? "unknown");
+  return [...clusters]
+    .sort((a, b) => rank(a) - rank(b))
+    .map((name) => <PublicCluster key={name} name={name} onTone={setTone} />);
 }

@@ -16,6 +16,7 @@ import { onMonitor } from "../data/root";
 import { setTimesUtc, timesAreUtc } from "../data/settings";
 import { useAllAlerts } from "../data/stream";
 import type { Health, HistoryStatus } from "../data/types";
+import { permissionsText } from "../text/permissions";
 import { age, count, UNKNOWN } from "../text/units";
 import { Channels } from "./alerts/channels";
 
@@ -99,7 +100,7 @@ function User() {
                 </div>
                 <div>
                   <dt>Permissions</dt>
-                  <dd>{data.may.join(", ")}</dd>
+                  <dd>{permissionsText(data)}</dd>
                 </div>
               </dl>
               <form method="post" action={onMonitor("/auth/logout")} className="actions">
