@@ -11,6 +11,7 @@
 #include "alert/conclusion/conclusion.hpp"
 #include "alert/conclusion/lead.hpp"
 #include "alert/maintenance/progress.hpp"
+#include "alert/maintenance/shared_step.hpp"
 #include "alert/maintenance/steps.hpp"
 #include "alert/rules/reported.hpp"
 #include "collect/judge/changes.hpp"
@@ -110,6 +111,15 @@ model::MaintenancePtr follow_maintenance(const ClusterView& view, const Input& i
   return std::make_shared<const model::Maintenance>(std::move(followed));
 }
 
+// `has_problem`: the headline is about a problem, and not about the work.
+void share_step(bool has_problem, model::Lead& lead, ClusterView& view) {
+  const auto now = view.assessment.at.wall;
+  if (!has_problem) return alert::yield_to_plan(*view.maintenance, now, lead);
+  auto held_up = *view.maintenance;
+  alert::yield_to_problem(lead, now, held_up);
+  view.maintenance = std::make_shared<const model::Maintenance>(std::move(held_up));
+}
+
 // The last assessment of a predecessor is valid until there is a new one.
 bool can_publish(const State& state, const ClusterView& view) {
   const bool is_awaited = !state.has_judged_health && state.published->assessment.healthy;
@@ -180,6 +190,7 @@ Evaluation evaluate(State state, Input input, const alert::Thresholds& threshold
   if (reports.is_health_unproven) model::doubt_health(reports.without_latency, view.assessment);
   auto ranked = alert::rank_view(view, std::move(diagnosis));
   auto lead = alert::choose_lead(view, ranked, state.engine, evidence);
+  if (lead && view.maintenance) share_step(static_cast<bool>(ranked.named), *lead, view);
   view.conclusion =
       alert::conclude(view, std::move(ranked), std::move(lead), state.limits, state.published.get(),
                       state.incidents ? &*state.incidents : nullptr);

@@ -195,6 +195,33 @@ TEST(NextStep, DisarmsACorruptAlarmOnlyAfterItsOwnComparisonOfHashes) {
   EXPECT_THAT(cluster.view().assessment.verdicts.at(0).summary, HasSubstr("until its CORRUPT"));
 }
 
+TEST(Maintenance, HasTheSameStepAsItsCluster) {
+  const struct {
+    const char* name;
+    void (*fault)(OperatedCluster&);
+    bool is_planned;
+  } table[] = {
+      {"OnlyThePlannedStop", [](OperatedCluster&) {}, true},
+      {"LostQuorum", [](OperatedCluster& c) { c.sim.kill("s2"); }, false},
+      {"FullDatabase", &fill_up, false},
+  };
+  for (const auto& row : table) {
+    SCOPED_TRACE(row.name);
+    OperatedCluster cluster;
+    begin_maintenance(cluster, "s3");
+    cluster.wait(1s);
+    cluster.sim.kill("s3");
+    cluster.wait(10s);
+    row.fault(cluster);
+    cluster.wait(20s);
+    const auto& view = cluster.view();
+    ASSERT_TRUE(view.conclusion.lead);
+    const auto& step = view.maintenance->steps.at(0);
+    EXPECT_EQ(step.text, view.conclusion.lead->advice.text);
+    EXPECT_EQ(step.text.find("as soon as your work") != std::string::npos, row.is_planned);
+  }
+}
+
 TEST(Maintenance, RecordsOnlyTheStopsWithinItAsPlanned) {
   const struct {
     const char* name;

@@ -7,7 +7,9 @@
 
 #include "alert/engine_state.hpp"
 #include "alert/maintenance/expected_alerts.hpp"
+#include "alert/maintenance/overlap.hpp"
 #include "alert/maintenance/progress.hpp"
+#include "alert/maintenance/shared_step.hpp"
 #include "base/units.hpp"
 #include "maintenance/maintenance_record.hpp"
 
@@ -34,22 +36,17 @@ Result<void> check_end(WallTime starts_at, WallTime until, WallTime now) {
   return {};
 }
 
-// Two at the same time could each declare it safe to stop another member.
 Result<void> check_overlap(const std::vector<Maintenance>& all, const Maintenance& wanted,
                            WallTime now) {
-  for (const auto& other : all) {
-    if (other.id == wanted.id || other.ended_at || other.until <= wanted.starts_at ||
-        wanted.until <= other.starts_at)
-      continue;
-    const auto what = other.is_running(now)
-                          ? fmt::format("until {}: end or extend it", to_rfc3339(other.until))
-                          : fmt::format("from {} until {}: choose other times, or cancel it",
-                                        to_rfc3339(other.starts_at), to_rfc3339(other.until));
-    return Error{ErrorCode::kFailedPrecondition,
-                 fmt::format("{} already has a maintenance by {} {}; its id is {}", other.cluster,
-                             other.by, what, other.id)};
-  }
-  return {};
+  const auto* const other = alert::find_overlap(all, wanted);
+  if (other == nullptr) return {};
+  const auto what = other->is_running(now)
+                        ? fmt::format("until {}: end or extend it", to_rfc3339(other->until))
+                        : fmt::format("from {} until {}: choose other times, or cancel it",
+                                      to_rfc3339(other->starts_at), to_rfc3339(other->until));
+  return Error{ErrorCode::kFailedPrecondition,
+               fmt::format("{} already has a maintenance by {} {}; its id is {}", other->cluster,
+                           other->by, what, other->id)};
 }
 
 // The cluster's present state says nothing about a later time.
@@ -178,6 +175,7 @@ Result<Maintenance> Maintenances::plan(const interfaces::NewMaintenance& wanted)
   alert::follow(*view, parts_.repair_in_progress(wanted.cluster), planned);
   if (const auto* const access = parts_.access(wanted.cluster))
     planned.steps = alert::planned_steps(*view, planned, *access);
+  if (const auto& lead = view->conclusion.lead) alert::yield_to_problem(*lead, now, planned);
   return planned;
 }
 

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstdio>
 #include <optional>
+#include <ranges>
 #include <thread>
 
 #include <fmt/format.h>
@@ -123,9 +124,10 @@ std::string members_text(const std::vector<openapi::MaintainedMember>& members) 
 void print_steps(const openapi::Maintenance& maintenance) {
   for (const auto& step : maintenance.steps) {
     fmt::print("\n{}\n", step.text);
-    if (step.command.empty()) continue;
-    fmt::print("  {}{}\n", step.host.empty() ? "" : fmt::format("On {}: ", step.host),
-               printable_line(step.command));
+    const auto where = step.host.empty() ? "" : fmt::format("On {}: ", step.host);
+    // The step of a problem may have several commands.
+    for (const auto line : std::views::split(step.command, '\n'))
+      fmt::print("  {}{}\n", where, printable_line(std::string(line.begin(), line.end())));
   }
 }
 

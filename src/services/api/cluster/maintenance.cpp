@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "alert/maintenance/expected_alerts.hpp"
+#include "alert/maintenance/overlap.hpp"
 #include "alert/maintenance/texts.hpp"
 #include "api/alerts/silence_preview.hpp"
 #include "api/detail/json_body.hpp"
@@ -117,9 +118,13 @@ std::vector<alert::Silence> silences_for(const Maintenance& maintenance, WallTim
 
 // Maintenance often is the fix for an alert, so alerts are a warning and not an obstacle.
 void write_start_judgement(JsonWriter& json, const model::Maintenance& planned,
-                           const model::ClusterView* view, WallTime now) {
+                           const model::Maintenance* overlap, const model::ClusterView* view,
+                           WallTime now) {
+  json.member_or_null("overlaps", overlap == nullptr ? std::string() : overlap->id);
   json.key("judgement").begin_object();
-  if (now < planned.starts_at)
+  if (overlap != nullptr)
+    json.member("tone", "warning").member("text", "This overlaps another maintenance.");
+  else if (now < planned.starts_at)
     json.member("tone", "unknown").member("text", "Safety is checked when it starts.");
   else if (!planned.next.is_safe())
     json.member("tone", "warning").member("text", "Not safe to start now.");
@@ -225,7 +230,8 @@ Task<Response> MaintenanceEndpoints::show_plan(const Request& request,
   JsonWriter out;
   out.begin_object();
   rest::write_maintenance(out, *planned, view.get(), now);
-  write_start_judgement(out, *planned, view.get(), now);
+  const auto others = service_.maintenance();
+  write_start_judgement(out, *planned, alert::find_overlap(others, *planned), view.get(), now);
   write_outlooks(out, *planned, view.get());
   out.member("notifications_7d", effect->notifications).member("critical_7d", effect->critical);
   out.end_object();

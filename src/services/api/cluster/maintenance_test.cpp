@@ -119,6 +119,18 @@ TEST_F(MaintenanceRoutes, DryRunShowsWhatIsNotSent) {
   EXPECT_TRUE(service_.all.empty());
 }
 
+TEST_F(MaintenanceRoutes, DryRunNamesAnOverlap) {
+  ask("POST", kMaintenancePath, ann_, R"({"for": "1h", "starts_at": "2025-10-09T10:00:00Z"})");
+  const auto plan = [this](const char* body) {
+    return json::parse(
+        ask("POST", std::string(kMaintenancePath) + "?dry_run=true", ann_, body).body);
+  };
+  EXPECT_EQ(plan(R"({"for": "1h"})")["overlaps"], nullptr);
+  const auto longer = plan(R"({"for": "2h"})");
+  EXPECT_EQ(longer["overlaps"], "a1");
+  EXPECT_EQ(longer["judgement"]["text"], "This overlaps another maintenance.");
+}
+
 TEST_F(MaintenanceRoutes, RefuseWhatIsIncomplete) {
   const struct {
     const char* body;
