@@ -114,6 +114,8 @@ Result<Plan> RepairLoop::move_leader(const Request& request) {
 Result<void> RepairLoop::resume(const Request& request) {
   if (!decides()) return ask_other(request);
   journal_.resume(request);
+  // The answer to this request precedes the next evaluation.
+  if (waiting_.reason == Wait::kPause) wait_for(std::nullopt);
   changed_.set();
   return {};
 }

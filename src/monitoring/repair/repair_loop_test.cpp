@@ -198,6 +198,23 @@ TEST(RepairLoop, BeginsNoStepAfterARejection) {
       });
 }
 
+TEST(RepairLoop, NoLongerWaitsForAPauseThatWasEnded) {
+  InterruptedRepair repair(Kind::kRecoverSpace);
+  repair.monitor().at_moment = [&repair](Moment) {
+    auto& loop = repair.monitor().loop();
+    if (const auto& current = loop.memory().current)
+      static_cast<void>(
+          loop.handle({.kind = Request::Kind::kReject, .id = current->id, .by = "ann"}));
+    return true;
+  };
+  ASSERT_EQ(repair.run().state, kRejected);
+  repair.run_until_idle();
+  auto& loop = repair.monitor().loop();
+  ASSERT_THAT(loop.waiting_for(), HasSubstr("rejected"));
+  ASSERT_TRUE(loop.resume({.by = "ann"}));
+  EXPECT_EQ(loop.waiting_for(), "");
+}
+
 TEST(RepairLoop, MakesABackupBeforeItDeletesTheHistory) {
   for (const auto kind : {Kind::kRecoverSpace, Kind::kCompact}) {
     std::size_t steps_before = 1;
