@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdlib>
+#include <functional>
 #include <utility>
 
 #include <fmt/format.h>
@@ -31,6 +32,35 @@ bool differ_much(std::int64_t a, std::int64_t b, std::int64_t least) {
   return std::abs(a - b) >= std::max(least, std::min(a, b) / 2);
 }
 
+// The fewest keys that have half of the data, by the average size in each prefix.
+std::optional<std::int64_t> count_heavy_keys(const UsageHistory& history) {
+  constexpr std::int64_t kLeastData = 1 << 20;
+  auto left = history.total().back().bytes / 2;
+  if (left < kLeastData) return std::nullopt;
+  std::vector<Usage> groups;
+  for (const auto& [prefix, series] : history.prefixes()) {
+    auto rest = series.back();
+    if (const auto parts = history.parts().find(prefix); parts != history.parts().end()) {
+      for (const auto& part : parts->second) {
+        groups.push_back(part.usage);
+        rest.keys -= part.usage.keys;
+        rest.bytes -= part.usage.bytes;
+      }
+    }
+    groups.push_back(rest);
+  }
+  std::erase_if(groups, [](const Usage& each) { return each.keys <= 0 || each.bytes <= 0; });
+  std::ranges::sort(groups, std::greater(),
+                    [](const Usage& each) { return each.bytes / each.keys; });
+  std::int64_t keys = 0;
+  for (const auto& group : groups) {
+    if (group.bytes >= left) return keys + 1 + left / (1 + group.bytes / group.keys);
+    keys += group.keys;
+    left -= group.bytes;
+  }
+  return std::nullopt;
+}
+
 std::string size_text(std::int64_t bytes) {
   return human_bytes(static_cast<std::uint64_t>(bytes));
 }
@@ -46,7 +76,8 @@ void CountSchedule::take_last_count(const UsageHistory& history) {
   if (history.empty()) return;
   last_ = Count{.begun = history.times().back(),
                 .total = history.total().back(),
-                .database = history.database()};
+                .database = history.database(),
+                .heavy_keys = count_heavy_keys(history)};
   change_ = find_change();
 }
 
@@ -63,6 +94,8 @@ bool CountSchedule::follow(const model::ClusterView& view) {
   quota_ = static_cast<std::int64_t>(view.metrics.db_quota.value_or(0));
   // Other keys may fill it the next time.
   if (last_ && was_full && !size_.is_full) last_->database.is_full = false;
+  // The gauge was up to a scrape old when the count began.
+  if (last_ && size_.keys == last_->total.keys) last_->database.keys = size_.keys;
   const auto before = std::exchange(change_, find_change());
   return change_ != Change::kNone && (change_ != before || size_.is_full != was_full);
 }
@@ -73,6 +106,11 @@ CountSchedule::Change CountSchedule::find_change() const {
   // etcd's gauge is up to a scrape old, so it must differ from both numbers.
   if (size_.keys && differ_much(*size_.keys, last_->total.keys, kNoticeableKeys) &&
       (!then.keys || differ_much(*size_.keys, *then.keys, kNoticeableKeys)))
+    return Change::kKeys;
+  // A deletion does not shrink the database before its next compaction.
+  if (size_.keys && last_->heavy_keys &&
+      std::min(last_->total.keys, then.keys.value_or(last_->total.keys)) - *size_.keys >=
+          *last_->heavy_keys)
     return Change::kKeys;
   if (then.bytes && *size_.bytes > *then.bytes &&
       (differ_much(*size_.bytes, *then.bytes, kNoticeableBytes) ||

@@ -43,6 +43,8 @@ class CountSchedule {
     WallTime begun{};
     Usage total{};
     DatabaseSize database{};
+    /// So few keys have half of the data; nullopt: there is too little data to matter.
+    std::optional<std::int64_t> heavy_keys{};
   };
 
   void take_last_count(const UsageHistory& history);

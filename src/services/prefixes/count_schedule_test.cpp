@@ -74,6 +74,34 @@ TEST_F(CountScheduleTest, CountsAgainWhenTheSizeHasChangedMuch) {
   }
 }
 
+TEST_F(CountScheduleTest, CountsAgainIfTheMissingKeysMayHaveHadMostOfTheData) {
+  const struct {
+    const char* name;
+    std::int64_t gauge_then;
+    std::int64_t gauge_now;
+    bool is_outdated;
+  } table[] = {{"TheLargeKeys", 1'030, 1'000, true},
+               {"TooFewToMatter", 1'030, 1'020, false},
+               {"MoreKeys", 1'030, 1'060, false},
+               {"WrittenJustBeforeTheCount", 1'000, 1'000, true}};
+  for (const auto& row : table) {
+    SCOPED_TRACE(row.name);
+    pass(48h);
+    const DatabaseSize then{.keys = row.gauge_then, .bytes = 50 * kMegabyte};
+    show(then);
+    history_.add({.at = now_.wall,
+                  .total = {.keys = 1'030, .bytes = 30 * kMegabyte},
+                  .prefixes = {{"/blobs/", {.keys = 30, .bytes = 27 * kMegabyte}},
+                               {"/app/", {.keys = 1'000, .bytes = 3 * kMegabyte}}},
+                  .database = then});
+    schedule_.counted(history_, now_.steady);
+    EXPECT_EQ(outdated(), "");
+    show({.keys = 1'030, .bytes = then.bytes});
+    show({.keys = row.gauge_now, .bytes = then.bytes});
+    EXPECT_EQ(!outdated().empty(), row.is_outdated);
+  }
+}
+
 TEST_F(CountScheduleTest, BacksOffForAQueueButNotForAFullDatabase) {
   int counts = 0;
   const auto end = now_.wall + 24h;

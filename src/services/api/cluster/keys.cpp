@@ -39,7 +39,8 @@ constexpr std::int64_t kFirstBatch = 8;
 constexpr std::size_t kLargeValue = 32U << 10U;
 constexpr std::size_t kMaxDepth = 8;  // path segments below `under`
 constexpr std::size_t kMaxConcurrentReads = 4;
-constexpr std::chrono::seconds kReadTimeout{10};
+// The dashboard and the commands wait 10 s, and would blame the monitor.
+constexpr std::chrono::seconds kReadTimeout{8};
 // Before the client's 504, to say why.
 constexpr std::chrono::seconds kTimeToAnswer{1};
 
@@ -155,6 +156,19 @@ bool lists_leases_without_values(const model::ClusterViewPtr& view) {
   });
 }
 
+// Without a quorum, etcd would hold a linearizable read until its deadline.
+Task<Result<wire::RangeResponse>> read_from_etcd(KeySource& keys, const ViewSource& views,
+                                                 std::string cluster, etcd::GetOptions options,
+                                                 Deadline deadline) {
+  const auto view = views.view(cluster);
+  if (view && view->assessment.quorum.has_quorum == false &&
+      options.consistency != etcd::Consistency::kSerializable)
+    co_return Error{ErrorCode::kUnavailable, "etcd has no quorum, so its keys cannot be read"};
+  auto page = co_await keys.read(std::move(cluster), std::move(options), deadline);
+  if (page || page.error().code != ErrorCode::kDeadlineExceeded) co_return page;
+  co_return with_context(page.error(), "etcd did not respond in time");
+}
+
 /// Counts a running request.
 class RunningRead {
  public:
@@ -237,7 +251,7 @@ Task<Response> Keys::answer_prefixes(const Request& request, const Caller& calle
   const prefixes::PrefixQuery query{under, *depth};
   const auto deadline = request.deadline - kTimeToAnswer;
   const prefixes::ReadKeys read_keys = [this, &cluster, deadline](etcd::GetOptions options) {
-    return keys_.read(cluster, std::move(options), deadline);
+    return read_from_etcd(keys_, views_, cluster, std::move(options), deadline);
   };
   const auto sizes = co_await prefixes::read_prefix_sizes(read_keys, query, deadline);
   if (!sizes) co_return refuse(request, sizes.error());
@@ -276,7 +290,7 @@ Task<Response> Keys::read(const Request& request, std::string cluster, Query que
   std::string next;
   for (std::int64_t batch = kFirstBatch;;) {
     options.limit = std::min(batch, query.limit - written);
-    const auto page = co_await keys_.read(cluster, options, deadline);
+    const auto page = co_await read_from_etcd(keys_, views_, cluster, options, deadline);
     // These values are larger than the previous ones.
     if (!page && page.error().code == ErrorCode::kResourceExhausted && options.limit > 1) {
       batch = std::max(options.limit / kFirstBatch, std::int64_t{1});

@@ -88,6 +88,19 @@ class KeysTest : public testing::Test {
   Keys keys_{store_, trends_, views_};
 };
 
+TEST_F(KeysTest, SaysThatEtcdIsAtFault) {
+  store_.failure = Error{ErrorCode::kDeadlineExceeded, "deadline exceeded"};
+  EXPECT_THAT(ask("prefix=").body, testing::HasSubstr("etcd did not respond in time"));
+  model::ClusterView view;
+  view.assessment.quorum.has_quorum = false;
+  views_.published = std::make_shared<const model::ClusterView>(view);
+  store_.limits.clear();
+  const auto answer = ask("prefix=");
+  EXPECT_EQ(answer.status, 503);
+  EXPECT_THAT(answer.body, testing::HasSubstr("etcd has no quorum"));
+  EXPECT_THAT(store_.limits, testing::IsEmpty());
+}
+
 TEST_F(KeysTest, ShowsTextBytesAndObjectsButNoSecrets) {
   store_.stored = {{"/registry/secrets/a", "token"},
                    {"bytes", "\xff"},
