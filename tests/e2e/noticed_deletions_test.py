@@ -122,10 +122,13 @@ class Flags(DeletionCase):
         self.wait("the deletion in the change log", lambda: any("are saved in the change log" in each["recovery"] for each in self.deletions()))
         self.assertEqual(len(self.api("backups")["backups"]), 1)
         self.compact()
-        listed = self.type(self.deletions()[0]["command"])
+        listed = self.type(self.api("kv/deletions")["search_command"])
+        self.assertIn("undelete /shop/orders/", listed)
         self.assertNotIn("hunter2", listed + json.dumps([self.deletions(), self.api("backups"), self.alert()]))
-        self.type(re.findall(r"etcd-monitor ctl .*undelete .*", listed)[0] + " --yes")
+        self.assertIsNone(self.deletions()[0]["restored_at"])
+        self.type(self.deletions()[0]["command"] + " --yes")
         self.assertEqual(self.ctl("get", "--prefix", "/shop/"), before)
+        self.wait("the undo", lambda: self.deletions()[0]["restored_at"])
 
 
 class Expected(DeletionCase):

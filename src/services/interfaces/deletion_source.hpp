@@ -22,6 +22,8 @@ struct ListedDeletion {
   bool in_change_log = false;
   std::string recovery{};
   std::string command{};
+  std::string folder{};
+  std::optional<WallTime> restored_at{};
 };
 
 /// Threads: the loop only.

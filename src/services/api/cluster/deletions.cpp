@@ -1,5 +1,6 @@
 #include "api/cluster/deletions.hpp"
 
+#include "api/http/parameters.hpp"
 #include "api/rest/common.hpp"
 #include "base/json_writer.hpp"
 
@@ -14,10 +15,12 @@ std::string deletions_json(const std::string& cluster, const DeletionSource& sou
   for (const auto& each : source.deletions(cluster)) {
     out.begin_object();
     rest::write_time(out, "at", each.at);
+    rest::write_time(out, "restored_at", each.restored_at);
     out.member("revision", each.revision)
         .member_or_null("target", each.target)
         .member("keys", each.keys)
         .member("prefixes", each.prefixes)
+        .member_or_null("folder", each.folder)
         .member("summary", each.summary)
         .member_or_null("backup", each.backup)
         .member("in_change_log", each.in_change_log)

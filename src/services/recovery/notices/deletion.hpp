@@ -32,6 +32,9 @@ struct NoticedDeletion {
   double percent = 0;                   ///< the value of the rule KeysDeleted
   std::vector<std::string> prefixes{};  ///< that lost the most keys; empty: unknown
   bool has_other_prefixes = false;
+  std::string folder{};                   ///< had all of the deleted keys; empty: none is known
+  std::int64_t folder_keys = 0;           ///< its lasting keys before the deletion; 0: unknown
+  std::optional<WallTime> restored_at{};  ///< when it was seen to have as many again
 
   bool is_mass() const { return target.empty(); }
   bool is_of_namespace() const { return target.starts_with("namespace/"); }
@@ -49,6 +52,8 @@ struct Losses {
   std::int64_t transient = 0;         ///< keys that are meant to disappear
   std::vector<Prefix> prefixes{};     ///< of the others; may be incomplete
   std::int64_t transient_before = 0;  ///< such keys before the fall, as far as they were counted
+  std::string folder{};               ///< as in NoticedDeletion
+  std::int64_t folder_keys = 0;
 };
 
 /// The part of a fall that was not expected. `losses` nullopt: the keys could not be read.

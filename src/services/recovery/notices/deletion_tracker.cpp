@@ -11,6 +11,7 @@
 #include "etcd/cluster_connection.hpp"
 #include "net/endpoint.hpp"
 #include "recovery/notices/deletion.hpp"
+#include "recovery/notices/emptied_folder.hpp"
 #include "recovery/notices/kubernetes_root.hpp"
 #include "recovery/notices/losses.hpp"
 #include "recovery/notices/object_watch.hpp"
@@ -38,6 +39,7 @@ struct DeletionTracker::Cluster {
   bool is_changed = false;  ///< `log`, since it was saved
   bool is_removed = false;
   SteadyTime followed_at{};
+  std::map<std::int64_t, RefillWatch> refills{};  ///< by the revision of the deletion
   std::unique_ptr<ObjectWatch> objects{};
   std::unique_ptr<async::TaskScope> inspection{};
   std::unique_ptr<etcd::ClusterConnection> connection{};  ///< of the running inspection
@@ -97,6 +99,7 @@ void DeletionTracker::add(const model::ClusterView& view) {
   if (cluster.log.deletions.empty() || now - cluster.followed_at < kFollowEvery) return;
   cluster.followed_at = now;
   follow_recovery(cluster);
+  look_for_refill(cluster, view);
   back_up(cluster);
   update_alerts(cluster);
   save(cluster);
@@ -127,18 +130,22 @@ void DeletionTracker::follow_objects(Cluster& cluster, const model::ClusterView&
   cluster.objects->follow(view, cluster.counts.keys());
 }
 
-void DeletionTracker::look_for_fall(Cluster& cluster, const model::ClusterView& view) {
-  auto fall = cluster.counts.fall();
-  if (!fall) return;
-  const auto limit = parts_.host.limit(cluster.name);
-  if (!limit || !fall->may_exceed(*limit)) return;
-  fall->to.revision = cluster.counts.revision();
+void DeletionTracker::prepare_inspection(Cluster& cluster, const model::ClusterView& view) {
   if (const auto* const member = serving_member(view)) {
     if (auto connection = connect(cluster.name, member->endpoint))
       cluster.connection = *std::move(connection);
   }
   if (!cluster.inspection)
     cluster.inspection = std::make_unique<async::TaskScope>(parts_.executor, parts_.logger);
+}
+
+void DeletionTracker::look_for_fall(Cluster& cluster, const model::ClusterView& view) {
+  auto fall = cluster.counts.fall();
+  if (!fall) return;
+  const auto limit = parts_.host.limit(cluster.name);
+  if (!limit || !fall->may_exceed(*limit)) return;
+  fall->to.revision = cluster.counts.revision();
+  prepare_inspection(cluster, view);
   cluster.inspection->spawn("deleted keys of " + cluster.name, inspect(cluster, *fall, *limit));
 }
 
@@ -164,6 +171,39 @@ Task<> DeletionTracker::inspect(Cluster& cluster, Fall fall, double limit) {
                        {{"cluster", cluster.name}, {"why", losses.error().message}});
   }
   if (deletion.percent > limit) record(cluster, deletion);
+}
+
+void DeletionTracker::look_for_refill(Cluster& cluster, const model::ClusterView& view) {
+  const auto& deletions = cluster.log.deletions;
+  std::erase_if(cluster.refills, [&deletions](const auto& refill) {
+    return std::ranges::count(deletions, refill.first, &NoticedDeletion::revision) == 0;
+  });
+  if (cluster.connection || serving_member(view) == nullptr) return;
+  for (const auto& deletion : deletions) {
+    if (deletion.folder_keys == 0 || deletion.restored_at) continue;
+    auto& refill = cluster.refills.try_emplace(deletion.revision, deletion.keys).first->second;
+    if (!refill.is_due(cluster.counts.keys())) continue;
+    prepare_inspection(cluster, view);
+    if (cluster.connection)
+      cluster.inspection->spawn("restored keys of " + cluster.name,
+                                inspect_folder(cluster, deletion.revision, deletion.folder));
+    return;
+  }
+}
+
+Task<> DeletionTracker::inspect_folder(Cluster& cluster, std::int64_t revision,
+                                       std::string folder) {
+  const auto keys = co_await count_folder(*cluster.connection, std::move(folder));
+  co_await cluster.connection->close();
+  cluster.connection.reset();
+  if (!keys) co_return;
+  for (auto& deletion : cluster.log.deletions) {
+    if (deletion.revision != revision || deletion.folder_keys == 0) continue;
+    cluster.refills.at(revision).set_missing(deletion.folder_keys - *keys);
+    if (*keys < deletion.folder_keys) continue;
+    deletion.restored_at = SystemClock{}.now().wall;
+    cluster.is_changed = true;
+  }
 }
 
 void DeletionTracker::record(Cluster& cluster, NoticedDeletion deletion) {
@@ -255,7 +295,8 @@ std::vector<alert::Finding> DeletionTracker::find_mass_deletion(const Cluster& c
       finding.detail += " Shortly before, " + findings[0].summary;
       finding.value = std::max(finding.value, findings[0].value);
     }
-    finding.next = parts_.host.ctl(cluster.name, ctl_arguments(deletion));
+    // The alert may stand for several deletions.
+    finding.next = parts_.host.ctl(cluster.name, "deletions");
     findings = {std::move(finding)};
   }
   return findings;
@@ -312,7 +353,9 @@ std::vector<interfaces::ListedDeletion> DeletionTracker::deletions(const std::st
                       .backup = std::move(state.backup),
                       .in_change_log = is_logged(deletion, parts_.host.backups(name)),
                       .recovery = std::move(state.text),
-                      .command = parts_.host.ctl(name, ctl_arguments(deletion)).command});
+                      .command = parts_.host.ctl(name, ctl_arguments(deletion)).command,
+                      .folder = deletion.folder,
+                      .restored_at = deletion.restored_at});
   }
   std::ranges::reverse(listed);
   return listed;

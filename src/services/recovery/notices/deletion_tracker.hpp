@@ -43,7 +43,7 @@ class DeletionHost {
 };
 
 /// A cluster has neither a task nor a connection here, unless it serves Kubernetes or its number of
-/// keys has just fallen.
+/// keys has just fallen, or risen after a mass deletion.
 ///
 /// Threads:  the loop only.
 /// Lifetime: stop() must have completed before destruction; the parts outlive it.
@@ -82,6 +82,11 @@ class DeletionTracker final : public interfaces::DeletionSource {
   void follow_objects(Cluster& cluster, const model::ClusterView& view);
   void look_for_fall(Cluster& cluster, const model::ClusterView& view);
   Task<> inspect(Cluster& cluster, Fall fall, double limit);
+  void look_for_refill(Cluster& cluster, const model::ClusterView& view);
+  /// `revision`: that of the deletion.
+  Task<> inspect_folder(Cluster& cluster, std::int64_t revision, std::string folder);
+  /// Sets the connection of an inspection, if a member is serving.
+  void prepare_inspection(Cluster& cluster, const model::ClusterView& view);
   void record(Cluster& cluster, NoticedDeletion deletion);
   void back_up(Cluster& cluster);
   /// Notes which deletions were saved or compacted, and forgets old ones.

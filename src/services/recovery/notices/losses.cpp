@@ -10,6 +10,7 @@
 #include "base/key_grouping.hpp"
 #include "base/key_prefix.hpp"
 #include "etcd/kv.hpp"
+#include "recovery/notices/emptied_folder.hpp"
 #include "recovery/notices/kubernetes_root.hpp"
 #include "wire/rpc.pb.h"
 
@@ -22,6 +23,7 @@ constexpr int kMaxSiblings = 8;
 constexpr std::int64_t kComparedKeys = 500;
 constexpr std::int64_t kSampledKeys = 16;
 constexpr std::size_t kMaxPrefixBytes = 200;
+constexpr std::chrono::seconds kReadLossesWithin{8};
 
 class LossReader {
  public:
@@ -50,6 +52,7 @@ class LossReader {
       if (rest->lost > next->lost) co_await add(prefix, range, rest->lost - next->lost);
       rest = std::move(next);
     }
+    co_await find_folder();
     co_return losses_;
   }
 
@@ -81,6 +84,22 @@ class LossReader {
     Rest rest{.lost = before->count() - after->count()};
     if (!before->kvs().empty()) rest.first_key = before->kvs(0).key();
     co_return rest;
+  }
+
+  Task<> find_folder() {
+    if (losses_.prefixes.empty()) co_return;
+    auto folder = losses_.prefixes.front().name;
+    std::int64_t lost = 0;
+    for (const auto& prefix : losses_.prefixes) {
+      folder = common_folder(folder, prefix.name);
+      lost += prefix.keys;
+    }
+    if (folder.empty() || lost < losses_.total - losses_.transient) co_return;
+    losses_.folder = folder;
+    etcd::GetOptions options{
+        .range = etcd::KeyRange::prefix(folder), .revision = after_, .count_only = true};
+    const auto left = co_await get(std::move(options));
+    if (left) losses_.folder_keys = left->count() + lost;
   }
 
   Task<Result<void>> count_transient_objects() {
@@ -199,7 +218,7 @@ class LossReader {
   std::vector<std::string> roots_;  // under which Kubernetes may store its objects
   std::int64_t before_;
   std::int64_t after_ = 0;
-  Deadline deadline_ = std::chrono::steady_clock::now() + std::chrono::seconds(8);
+  Deadline deadline_ = std::chrono::steady_clock::now() + kReadLossesWithin;
   std::map<std::string, int> siblings_;  // by the first segment
   Losses losses_;
 };
@@ -209,6 +228,15 @@ class LossReader {
 Task<Result<Losses>> read_losses(etcd::ClusterConnection& connection, LossQuery query) {
   LossReader reader(connection, std::move(query));
   co_return co_await reader.read();
+}
+
+Task<Result<std::int64_t>> count_folder(etcd::ClusterConnection& connection, std::string folder) {
+  etcd::Kv kv(connection);
+  etcd::GetOptions options{.range = etcd::KeyRange::prefix(std::move(folder)), .count_only = true};
+  const auto deadline = std::chrono::steady_clock::now() + kReadLossesWithin;
+  const auto counted = co_await kv.get(std::move(options), deadline);
+  if (!counted) co_return counted.error();
+  co_return counted->count();
 }
 
 }  // namespace etcdmon::recovery

@@ -1,6 +1,7 @@
 // recovery/notices/losses.hpp: finds out under which prefixes keys have disappeared.
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 #include "async/task.hpp"
@@ -27,5 +28,9 @@ struct LossQuery {
 /// lost keys, to see their leases. The member works for it half of the time at most. Errors: those
 /// of Kv::get; kOutOfRange: the revision before the fall was compacted.
 Task<Result<Losses>> read_losses(etcd::ClusterConnection& connection, LossQuery query);
+
+/// The present number of keys. It costs one read of the index, which is linearizable because a
+/// member that lags would still have the deleted keys. Errors: those of Kv::get.
+Task<Result<std::int64_t>> count_folder(etcd::ClusterConnection& connection, std::string folder);
 
 }  // namespace etcdmon::recovery

@@ -202,14 +202,17 @@ std::string summary_of(const NoticedDeletion& deletion, std::string_view cluster
 }
 
 std::string ctl_arguments(const NoticedDeletion& deletion) {
-  if (deletion.is_mass()) return "deletions";
-  return fmt::format("undelete {} --deletion={}{}", key_argument(deletion.target),
-                     deletion.revision,
-                     cluster_id_flag(ClusterId{parse_hex(deletion.cluster_id).value_or(0)}));
+  const auto cluster = cluster_id_flag(ClusterId{parse_hex(deletion.cluster_id).value_or(0)});
+  if (!deletion.is_mass())
+    return fmt::format("undelete {} --deletion={}{}", key_argument(deletion.target),
+                       deletion.revision, cluster);
+  if (deletion.folder.empty()) return "deletions";
+  // A mass deletion is noticed at a later revision. If several match, the command asks.
+  return fmt::format("undelete {}{}", key_argument(deletion.folder), cluster);
 }
 
 bool alert_ends(const NoticedDeletion& deletion, std::int64_t keys, WallTime now) {
-  return std::chrono::abs(now - deletion.until) > 15min ||
+  return std::chrono::abs(now - deletion.until) > 15min || deletion.restored_at.has_value() ||
          (deletion.is_mass() && keys >= deletion.keys_before);
 }
 
