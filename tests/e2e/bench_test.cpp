@@ -286,6 +286,29 @@ TEST_P(Bench, StopsAndCleansUpWhenTheMonitorIsKilled) {
   EXPECT_TRUE(kit::eventually([&] { return keys().empty(); }, 20s)) << keys();
 }
 
+TEST_P(Bench, ARunThatTheMonitorsEndInterruptsLeavesNoKeysAndKeepsItsId) {
+  const TempDir dir;
+  dir.write("config.yaml", fmt::format("clusters: [{{name: prod, endpoints: [\"{}\"]}}]\n"
+                                       "storage: {{directory: \"{}\"}}\n",
+                                       cluster().endpoint(0), dir.file("state")));
+  const Monitor::Options options{.flags = {"--config=" + dir.file("config.yaml")}};
+  int id = 0;
+  for (const int signal : {SIGTERM, SIGKILL, SIGTERM}) {
+    Monitor monitor(options);
+    const auto started =
+        kit::fetch(monitor.url(kPath), {"-X", "POST", "-H", "Content-Type: application/json", "-d",
+                                        R"({"type": "write", "duration": "60s", "rate": 100})"});
+    EXPECT_EQ(json::parse(started.body)["id"], std::to_string(++id));
+    ASSERT_TRUE(kit::eventually([&] { return std::ranges::count(keys(), '\n') > 500; }, 30s));
+    EXPECT_EQ(monitor.json(std::string(kPath) + "/1")["state"], id == 1 ? "running" : "cancelled");
+    monitor.program().signal(signal);
+    const auto ended = monitor.program().wait();
+    ASSERT_TRUE(ended);
+    EXPECT_TRUE(signal == SIGKILL || ended->code == 0) << monitor.program().err();
+    ASSERT_TRUE(kit::eventually([&] { return keys().empty(); }, 30s)) << keys();
+  }
+}
+
 TEST_P(Bench, ScheduledRunsAreListedAfterARestart) {
   const TempDir dir;
   dir.write("config.yaml", fmt::format("clusters: [{{name: prod, endpoints: [\"{}\"]}}]\n"

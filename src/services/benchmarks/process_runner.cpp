@@ -27,6 +27,8 @@ constexpr std::size_t kListedRuns = 10;
 constexpr std::size_t kMaxResult = 32U << 20U;
 constexpr std::size_t kMaxErrorText = 4'096;
 constexpr auto kCleanUpTimeout = 30s;
+// A step of the shutdown has one second.
+constexpr auto kWaitAtShutdown = 750ms;
 // Exit codes of `etcd-monitor bench`.
 constexpr int kAbortedCode = 4;
 constexpr int kInterruptedCode = 130;
@@ -60,7 +62,8 @@ BenchmarkProcessRunner::BenchmarkProcessRunner(Executor executor, Parts parts, c
 
 BenchmarkProcessRunner::~BenchmarkProcessRunner() = default;
 
-void BenchmarkProcessRunner::start() {
+void BenchmarkProcessRunner::start(std::uint64_t last_id) {
+  last_id_ = last_id;
   scope_.spawn("past benchmarks", load_past_runs());
 }
 
@@ -160,9 +163,15 @@ Task<> BenchmarkProcessRunner::stop() {
   const auto last = children_.empty() ? nullptr : children_.back();
   if (last) {
     cancel(last->run.id);
-    co_await last->ended.wait();
+    co_await last->ended.wait_until(std::chrono::steady_clock::now() + kWaitAtShutdown);
   }
   co_await scope_.close();
+  if (!last || last->run.state != RunState::kRunning) co_return;
+  auto& run = last->run;
+  run.state = RunState::kCancelled;
+  run.ended = SystemClock{}.now().wall;
+  run.error = "The monitor was stopped during this run.";
+  parts_.history.record(to_event(run));
 }
 
 Task<> BenchmarkProcessRunner::terminate(std::shared_ptr<Child> child) {

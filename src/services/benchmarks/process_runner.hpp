@@ -38,14 +38,15 @@ class BenchmarkProcessRunner final : public BenchmarkRunner {
   BenchmarkProcessRunner(Executor executor, Parts parts, const Logger& logger);
   ~BenchmarkProcessRunner() override;
 
-  /// Loads the latest runs from the event log in the background.
-  void start();
+  /// Loads the latest runs from the event log in the background. `last_id`: of the last run that
+  /// was started, which the event log lacks if the monitor was killed.
+  void start(std::uint64_t last_id);
 
   Result<std::string> start(BenchmarkParameters parameters) override;
   std::vector<const BenchmarkRun*> runs() const override;
   Task<Result<BenchmarkRun>> find_recorded(std::string id) override;
   void cancel(std::string_view id) override;
-  /// Cancels the running benchmark and waits until it has cleaned up.
+  /// Cancels the running benchmark and records it. It may go on deleting its keys afterwards.
   Task<> stop();
 
  private:

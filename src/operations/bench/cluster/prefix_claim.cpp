@@ -19,6 +19,13 @@ namespace {
 // A single request for a million keys would delay all other requests of the cluster.
 constexpr std::int64_t kKeysPerRequest = 4'000;
 
+// Deleting a range costs little, and a container ends with the monitor that has stopped the run.
+double deletion_rate(const CleanupPace& pace, std::uint64_t keys) {
+  const auto rate = pace.rate_for(keys);
+  const bool is_stopped = pace.stop != nullptr && *pace.stop;
+  return rate > 0 && is_stopped ? std::max(rate, static_cast<double>(kKeysPerRequest)) : rate;
+}
+
 // The keys of half a second.
 std::int64_t keys_per_request(double rate) {
   constexpr auto kMost = static_cast<double>(kKeysPerRequest);
@@ -31,7 +38,7 @@ void wait_for_turn(const CleanupPace& pace, SteadyTime began, std::int64_t keys,
   using Seconds = std::chrono::duration<double>;
   constexpr Seconds kLongestSleep{0.05};
   while (pace.rate > 0 && !pace.has_given_up()) {
-    const Seconds left = Seconds(static_cast<double>(keys) / pace.rate_for(all)) -
+    const Seconds left = Seconds(static_cast<double>(keys) / deletion_rate(pace, all)) -
                          (std::chrono::steady_clock::now() - began);
     if (left <= Seconds(0)) return;
     std::this_thread::sleep_for(std::min(left, kLongestSleep));
@@ -105,7 +112,7 @@ Result<std::uint64_t> delete_keys(ClusterClient& cluster, const std::string& pre
   std::uint64_t all = 0;
   for (std::optional range = whole; range && !pace.has_given_up();) {
     const auto began = std::chrono::steady_clock::now();
-    const auto limit = keys_per_request(pace.rate_for(all));
+    const auto limit = keys_per_request(deletion_rate(pace, all));
     const auto reply = cluster.get({.range = *range, .limit = limit, .keys_only = true});
     if (!reply) return reply.error();
     all = std::max(all, static_cast<std::uint64_t>(reply->count()));

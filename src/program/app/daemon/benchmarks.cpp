@@ -1,12 +1,30 @@
 #include "app/daemon/benchmarks.hpp"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "app/cluster_options.hpp"
 #include "app/daemon/monitored_clusters.hpp"
 #include "app/notifications.hpp"
+#include "app/state_database.hpp"
+#include "base/integer_text.hpp"
 
 namespace etcdmon::app {
+
+namespace {
+
+constexpr const char* kLastBenchmarkKey = "last_benchmark";
+
+// 0: unknown, so the event log decides.
+std::uint64_t load_last_benchmark(store::StateStore& store) {
+  const auto records = store.load(store::Kind::kMonitor);
+  if (!records) return 0;
+  const auto saved = std::ranges::find(*records, kLastBenchmarkKey, &store::Record::key);
+  return saved == records->end() ? 0 : parse_integer<std::uint64_t>(saved->body).value_or(0);
+}
+
+}  // namespace
 
 Benchmarks::Benchmarks(Parts parts)
     : parts_(std::move(parts)),
@@ -25,7 +43,7 @@ Benchmarks::Benchmarks(Parts parts)
                 parts_.logger) {}
 
 void Benchmarks::start() {
-  runner_.start();
+  runner_.start(load_last_benchmark(parts_.state.store()));
   schedule_.start();
 }
 
@@ -46,6 +64,8 @@ std::vector<std::pair<std::string, std::chrono::milliseconds>> Benchmarks::inter
 }
 
 void Benchmarks::on_started(const benchmarks::BenchmarkRun& run) {
+  parts_.state.writer().add(
+      store::Change{.put = {{store::Kind::kMonitor, kLastBenchmarkKey, run.id}}});
   if (auto* const monitor = parts_.clusters.find(run.parameters.cluster))
     monitor->set_own_work(alert::OwnWork::kBenchmark, true);
   parts_.notifications.send({.cluster = run.parameters.cluster,

@@ -35,7 +35,7 @@ class Benchmarks final : private benchmarks::BenchmarkHost {
   explicit Benchmarks(Parts parts);
 
   void start();
-  /// Cancels the running benchmark and waits until it has cleaned up.
+  /// Cancels the running benchmark, which may go on deleting its keys afterwards.
   Task<> stop();
 
   benchmarks::BenchmarkRunner& runner() { return runner_; }
