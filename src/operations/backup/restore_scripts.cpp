@@ -473,11 +473,12 @@ Result<void> check_hosts(const PlanStep& step) {
     if (!is_invalid && hosts.insert(commands.host).second) continue;
     return Error{
         ErrorCode::kInvalidArgument,
-        fmt::format("\"{}\" {}. Specify the members and their hosts with --initial-cluster",
+        fmt::format("\"{}\" {}. Specify the members and their hosts with --initial-cluster{}",
                     printable_line(commands.host),
                     is_invalid ? "is not a host name"
                                : "is the host of several members, but the scripts have "
-                                 "only one data directory per host")};
+                                 "only one data directory per host",
+                    is_invalid ? "" : ", or omit --scripts to get steps that you can adapt")};
   }
   return {};
 }

@@ -28,11 +28,14 @@ std::string to_the_second(WallTime time) {
   return to_rfc3339(std::chrono::floor<std::chrono::seconds>(time));
 }
 
-std::string restore_plan_command(const alert::EtcdAccess& access, const std::string& argument) {
+// `variant` gives a plan a directory of its own, since --scripts refuses one that is in use.
+std::string restore_plan_command(const alert::EtcdAccess& access, const std::string& argument,
+                                 const std::string& variant = {}) {
   std::string command = "backup restore-plan";
   if (!argument.empty()) command += " " + argument;
   // Scripts need a shell, which the container does not have.
-  if (access.enter.empty()) command += " --scripts=" + shell_word("restore-" + access.cluster);
+  if (access.enter.empty())
+    command += " --scripts=" + shell_word("restore-" + access.cluster + variant);
   return alert::own_command(access, command);
 }
 
@@ -97,7 +100,7 @@ std::string restore_command(const alert::EtcdAccess& access, std::string_view ba
 backup::PointInTimeCommands point_in_time_commands(const alert::EtcdAccess& access) {
   return {.get = alert::own_command(access, "ctl get --at=TIME KEY"),
           .revert = alert::own_command(access, "ctl revert --to=TIME PREFIX"),
-          .restore = restore_plan_command(access, "--at=TIME")};
+          .restore = restore_plan_command(access, "--at=TIME", "-TIME")};
 }
 
 model::Advice step_after_loss(const alert::EtcdAccess& access, const NoticedLoss& loss,
@@ -154,7 +157,8 @@ model::Advice step_after_rollback(const alert::EtcdAccess& access,
               "PREFIX` brings back missing keys, and this command plans the restore of all data.",
               kRestartClients, newer->last_revision),
           .host = alert::own_command_host(access),
-          .command = restore_plan_command(access, "--at=" + to_rfc3339(newer->until)),
+          .command = restore_plan_command(access, "--at=" + to_rfc3339(newer->until),
+                                          fmt::format("-r{}", newer->last_revision)),
           .touches = "nothing in the cluster"};
 }
 

@@ -86,8 +86,9 @@ TEST(PointInTimeCommands, NameTheClusterAndHavePlaceholders) {
   const auto commands = point_in_time_commands({.cluster = "prod"});
   EXPECT_EQ(commands.get, "etcd-monitor ctl --cluster=prod get --at=TIME KEY");
   EXPECT_EQ(commands.revert, "etcd-monitor ctl --cluster=prod revert --to=TIME PREFIX");
-  EXPECT_EQ(commands.restore,
-            "etcd-monitor backup restore-plan --at=TIME --scripts=restore-prod --cluster=prod");
+  EXPECT_EQ(
+      commands.restore,
+      "etcd-monitor backup restore-plan --at=TIME --scripts=restore-prod-TIME --cluster=prod");
 }
 
 TEST(StepAfterLoss, SaysWhatIsUnknownAboutTheBackups) {

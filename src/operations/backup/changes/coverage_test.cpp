@@ -353,6 +353,17 @@ TEST(ChangeLogStatus, DoesNotCallALateTimeCovered) {
   EXPECT_EQ(parse_change_log_status(to_json_text(status)).value(), status);
 }
 
+TEST(ChangeLogStatus, DoesNotCallATimeAfterTheLastProofProven) {
+  StoredLog log;
+  log.back_up(120, 2).verification.changes = {ChangeProof::State::kProven, 101, 120};
+  log.segments[3].name.mark = "ab123";
+  const auto covered = log.status().covered;
+  ASSERT_EQ(covered.size(), 2U);
+  EXPECT_EQ(covered[0].proof, "proven");
+  EXPECT_EQ(covered[1].proof, "not_proven");
+  EXPECT_FALSE(covered[1].proven_until);
+}
+
 TEST(ChangeLogStatus, DoesNotListTheSecondsOfARestart) {
   StoredLog log;
   log.segments[3].name.mark = "ab123";

@@ -29,6 +29,7 @@ constexpr std::size_t kMaxListed = 50;
 constexpr std::size_t kMaxProofDetail = 500;
 // Each restart of the monitor leaves a shorter one.
 constexpr std::chrono::seconds kShortestListedLateSpan{10};
+constexpr const char* kNotVerifiedYet = "no later backup has been verified yet";
 
 // Each backup has the proof of the changes between the previous one and itself.
 void add_proof(CoveredTime& covered, const Stretch& stretch) {
@@ -53,11 +54,19 @@ void add_proof(CoveredTime& covered, const Stretch& stretch) {
     }
   }
   if (why.empty() && !covered.proven_until) {
-    why = stretch.segments.back().name.is_encrypted ? "the changes are encrypted"
-                                                    : "no later backup has been verified yet";
+    why = stretch.segments.back().name.is_encrypted ? "the changes are encrypted" : kNotVerifiedYet;
   }
   covered.proof = why.empty() ? "proven" : "not_proven";
   covered.proof_detail = why;
+}
+
+// The proof of a stretch may end before one of its parts begins.
+void limit_proof(CoveredTime& part) {
+  if (!part.proven_until || *part.proven_until >= part.from) return;
+  part.proven_until.reset();
+  if (part.proof != "proven") return;
+  part.proof = "not_proven";
+  part.proof_detail = kNotVerifiedYet;
 }
 
 // Adds the parts of `whole` between its late spans.
@@ -72,6 +81,7 @@ void add_covered(ChangeLogStatus& status, CoveredTime whole, const std::vector<L
     before.last_revision = late.after_revision;
     whole.from = late.until;
     whole.first_revision = late.last_revision;
+    limit_proof(whole);
     status.late.push_back(late);
   }
   status.covered.push_back(std::move(whole));
