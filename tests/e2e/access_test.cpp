@@ -194,6 +194,8 @@ TEST_F(Access, UsersAndTokensChangeWithoutARestart) {
                            "\"who\":\"ci\"", "bad_password"})
     EXPECT_THAT(audit, HasSubstr(text));
   EXPECT_THAT(audit, Not(HasSubstr(secret)));
+  EXPECT_THAT(kit::fetch(monitor.url("/api/v1/audit?q=C"), ann).body,
+              AllOf(HasSubstr("\"who\":\"ci\""), Not(HasSubstr("\"who\":\"ann\""))));
 
   EXPECT_EQ(run({"token", "revoke", "ci"}).status.code, 0);
   EXPECT_TRUE(answers(bearer(secret), 401));

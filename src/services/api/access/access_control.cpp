@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "api/detail/json_body.hpp"
 #include "api/http/parameters.hpp"
 #include "api/http/request_origin.hpp"
 
@@ -80,6 +81,13 @@ class AccessControl::Record {
 
   void set_status(int status) { entry_.status = status; }
   void set_reason(std::string why) { entry_.why = std::move(why); }
+  // The path of a test message does not say where it goes.
+  void name_channel(const Request& request) {
+    if (request.path != "/api/v1/alerts/test") return;
+    auto body = JsonBody::read(request);
+    if (const auto channel = body ? body->text("channel") : ""; !channel.empty())
+      entry_.target += fmt::format(" ({})", channel.substr(0, kMaxRecordedText));
+  }
 
  private:
   AccessControl& access_;
@@ -201,6 +209,7 @@ Task<Response> AccessControl::recorded(HttpRouter::Match match, const Request& r
     co_return response;
   }
   Record record(*this, request, caller);
+  record.name_channel(request);
   auto response = co_await confirmed(std::move(match), request, caller);
   record.set_status(response.status);
   record.set_reason(response.failure.substr(0, kMaxRecordedText));

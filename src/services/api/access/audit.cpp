@@ -2,11 +2,13 @@
 
 #include <limits>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 
 #include "api/http/parameters.hpp"
 #include "api/rest/common.hpp"
+#include "base/ascii_case.hpp"
 #include "base/json_writer.hpp"
 
 namespace etcdmon::api {
@@ -38,11 +40,36 @@ void write_entry(JsonWriter& out, const store::AuditEntry& entry) {
   out.member_or_null("why", entry.why).end_object();
 }
 
+// As the dashboard shows it. A refused request may come from anyone.
+std::string shown_user(const store::AuditEntry& entry) {
+  if (!entry.who.empty()) return to_lower(entry.who);
+  return entry.status >= 400 ? "anonymous" : "an operator";
+}
+
+Task<Result<std::vector<store::AuditEntry>>> search_audit(store::StateStore& store,
+                                                          store::AuditQuery query,
+                                                          std::string part) {
+  const auto limit = query.limit;
+  if (!part.empty()) query.limit = kMaxEntries;
+  std::vector<store::AuditEntry> found;
+  while (true) {
+    const auto page = co_await store.audit(query);
+    if (!page) co_return page.error();
+    for (const auto& entry : *page) {
+      if (shown_user(entry).find(part) != std::string::npos) found.push_back(entry);
+      if (found.size() == limit) co_return found;
+    }
+    if (page->size() < query.limit) co_return found;
+    query.before_id = page->back().id;
+  }
+}
+
 Task<net::Response> list_audit(const net::Request& request, store::StateStore& store) {
   auto query = read_audit_query(request);
   if (!query) co_return refusal(request, query.error());
   const auto limit = query->limit;
-  const auto entries = co_await store.audit(*std::move(query));
+  auto part = to_lower(request.parameter("q").value_or(""));
+  const auto entries = co_await search_audit(store, *std::move(query), std::move(part));
   if (!entries) co_return refusal(request, entries.error());
   JsonWriter out;
   out.begin_object().key("entries").begin_array();

@@ -242,7 +242,8 @@ bool mentions(const Incident& incident, const model::Headline& headline, std::st
     return has(note.by) || has(note.text);
   };
   return has(incident.id) || has(incident.cluster) || has(incident.title) || has(headline.text) ||
-         has(headline.impact) || (incident.analysis && has(incident.analysis->cause.text)) ||
+         has(headline.impact) || has(incident.effect.rule) ||
+         (incident.analysis && has(incident.analysis->cause.text)) ||
          std::ranges::any_of(incident.notes, has_note);
 }
 
