@@ -111,12 +111,19 @@ function Screen({ view, clusters }: { view: View; clusters: ClusterSummary[] }) 
 }
 
 /** The cluster of the bar. A page that is about neither one cluster nor all of them keeps that of the page before. */
-function useChosenCluster(view: View, shown: string | null, clusters: readonly ClusterSummary[] = []): string | null {
+function useChosenCluster(view: View, shown: string | null, clusters?: readonly ClusterSummary[]): string | null {
   const chosen = useRef(shown);
   const keepsChoice = view.id !== null || view.page === "settings" || view.page === "audit";
-  const exists = clusters.some((each) => each.name === chosen.current);
-  if (shown !== null || !keepsChoice || !exists) chosen.current = shown;
-  return chosen.current;
+  const saved: string | null | undefined = history.state?.cluster;
+  const kept = saved === undefined ? chosen.current : saved;
+  const exists = clusters?.some((each) => each.name === kept) ?? true;
+  const cluster = shown === null && keepsChoice && exists ? kept : shown;
+  chosen.current = cluster;
+  // For Back and a reload.
+  useEffect(() => {
+    if (keepsChoice) history.replaceState({ cluster }, "");
+  }, [view, keepsChoice, cluster]);
+  return cluster;
 }
 
 function Dashboard({ view }: { view: View }) {

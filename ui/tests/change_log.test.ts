@@ -29,7 +29,7 @@ test("the commands have the chosen time and key, and a time in a gap is flagged"
   expect(await form.locator("code").allInnerTexts()).toEqual([
     `etcd-monitor ctl ${flags} --cluster=prod-eu get --at=${time} '/a b/$&'`,
     `etcd-monitor ctl ${flags} --cluster=prod-eu revert --to=${time} '/a b/$&'`,
-    `etcd-monitor backup restore-plan --at=${time} --scripts=restore-prod-eu ${flags} --cluster=prod-eu`,
+    `etcd-monitor backup restore-plan --at=${time} --scripts=restore-prod-eu-${time.replace(/[-:]/g, "")} ${flags} --cluster=prod-eu`,
   ]);
   await choose(4);
   await form.getByText("This time is in a gap of the change log.").waitFor();

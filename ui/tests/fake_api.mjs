@@ -783,7 +783,7 @@ function pointInTimeCommands({ name }) {
   return {
     get: `etcd-monitor ctl ${config} --cluster=${name} get --at=TIME KEY`,
     revert: `etcd-monitor ctl ${config} --cluster=${name} revert --to=TIME PREFIX`,
-    restore: `etcd-monitor backup restore-plan --at=TIME --scripts=restore-${name} ${config} --cluster=${name}`,
+    restore: `etcd-monitor backup restore-plan --at=TIME --scripts=restore-${name}-TIME ${config} --cluster=${name}`,
   };
 }
 

@@ -4,6 +4,7 @@ import { resources } from "../data/page";
 import { useRights } from "../data/rights";
 import type { Alert } from "../data/types";
 import { list } from "../text/units";
+import { NOT_BLANK } from "./action";
 import { Question } from "./question";
 import { ReadOnly } from "./read_only";
 
@@ -17,7 +18,7 @@ export function AuthorField() {
   return (
     <label>
       Your name
-      <input name="by" required defaultValue={savedName()} autoComplete="name" />
+      <input name="by" {...NOT_BLANK} defaultValue={savedName()} autoComplete="name" />
     </label>
   );
 }

@@ -9,6 +9,9 @@ export interface Action {
   problem: Error | undefined;
 }
 
+/** For a text field. `required` alone accepts spaces. */
+export const NOT_BLANK = { required: true, pattern: ".*\\S.*", title: "Enter some text." };
+
 /** `work` gets the fields of the form, and fails with an error whose message is for the user. */
 export function useAction(work: (fields: FormData) => Promise<unknown>): Action {
   // The state changes only with the next rendering, and a second event may come before that.

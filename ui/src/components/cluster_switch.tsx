@@ -20,9 +20,12 @@ interface Props {
   page: View["page"];
 }
 
-/** A member, an alert or a benchmark belongs to one cluster only. */
-function addressIn(cluster: string, page: View["page"]): string {
-  if (["members", "settings", "audit", "manual", "unknown"].includes(page)) return address(cluster);
+const OF_ALL = ["incidents", "alerts", "events", "benchmark", "maintenance"];
+const OF_ONE = [...OF_ALL, "metrics", "keys", "backups", "repairs"];
+
+/** Null: all clusters. A member, an alert or a benchmark belongs to one cluster only. */
+function addressIn(cluster: string | null, page: View["page"]): string {
+  if (!(cluster === null ? OF_ALL : OF_ONE).includes(page)) return address(cluster);
   return query(address(cluster, page), { tab: new URLSearchParams(location.search).get("tab") });
 }
 
@@ -52,7 +55,7 @@ function Choices({ clusters, shown, page, close }: Props & { close: () => void }
       <ul>
         {text === "" && (
           <li>
-            <Link href={address(null)} onClick={close} aria-current={shown === null ? "page" : undefined}>
+            <Link href={addressIn(null, page)} onClick={close} aria-current={shown === null ? "page" : undefined}>
               All clusters
             </Link>
           </li>

@@ -120,7 +120,7 @@ export function OpenRepair({ repair, plan }: { repair: Repair; plan: ClusterRepa
               decision="reject"
               effect={
                 isProposed
-                  ? "No repairs will be proposed for this cluster for a day, or for an hour if its database is full."
+                  ? "No repairs will be proposed for this cluster for a day, or for an hour if its database is full. You can resume them earlier on the Repairs page."
                   : "The current step finishes, and the remaining steps are skipped."
               }
             >

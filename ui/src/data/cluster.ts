@@ -1,8 +1,7 @@
 // The pages of the API about clusters, and how often each is requested.
-import { useEffect } from "react";
 import { parse } from "../text/time";
 import { query } from "./client";
-import { ME, resources, useResource } from "./page";
+import { ME, resources, useRefresh, useResource } from "./page";
 import type { Resource } from "./resources";
 import type {
   AlertStory,
@@ -42,7 +41,13 @@ export function updateClusters(rows: ReadonlyMap<string, ClusterSummary>): void 
   resources.update<Clusters>(CLUSTERS, ({ clusters }) => ({ clusters: clusters.map(newest) }));
 }
 
-const of = (page: string, cluster: string | null) => (cluster === null ? null : query(`/api/v1/${page}`, { cluster }));
+/** The alerts about the monitor itself have this in the place of a cluster's name. */
+export const THIS_MONITOR = "etcd-monitor";
+
+function of(page: string, cluster: string | null): string | null {
+  const exists = cluster !== null && (cluster !== THIS_MONITOR || page === "alerts");
+  return exists ? query(`/api/v1/${page}`, { cluster }) : null;
+}
 
 export const useClusters = () => useResource<Clusters>(CLUSTERS, HEARTBEAT);
 export const useStatus = (cluster: string | null) => useResource<ClusterStatus>(of("cluster/status", cluster), STATE);
@@ -71,11 +76,7 @@ export const useChannels = () => useResource<Channels>("/api/v1/alerts/channels"
 export function useRepairs(): Resource<Repairs> {
   const answer = useResource<Repairs>(REPAIRS, { every: 30_000, topics: ["alert", "event"] });
   const isRunning = answer.data?.repairs.some((repair) => repair.state === "running") ?? false;
-  useEffect(() => {
-    if (!isRunning) return;
-    const timer = setInterval(() => resources.refresh(REPAIRS), 3000);
-    return () => clearInterval(timer);
-  }, [isRunning]);
+  useRefresh(isRunning ? REPAIRS : null, 3000);
   return answer;
 }
 

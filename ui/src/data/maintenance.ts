@@ -13,6 +13,10 @@ export const useMaintenanceList = (cluster: string | null) =>
 export const useMaintenance = (id: string | null) =>
   useResource<Maintenance>(id === null ? null : `${PATH}/${encodeURIComponent(id)}`, LIVE);
 
+/** It was ended before its start. */
+export const isCancelled = ({ starts_at: start, ended_at: end }: Maintenance) =>
+  end !== null && Date.parse(end) < Date.parse(start);
+
 export interface NewMaintenance {
   cluster: string;
   /** Ids in hex; undefined: all. */

@@ -1,5 +1,5 @@
 // The data of this browser page: what it requests, and whether that is up to date.
-import { useCallback, useSyncExternalStore } from "react";
+import { useCallback, useEffect, useSyncExternalStore } from "react";
 import { serverClock } from "./clock";
 import { type Fault, LATE, type Options, type Resource, Resources } from "./resources";
 import { currentPath, onMonitor } from "./root";
@@ -24,6 +24,15 @@ export function useResource<T>(path: string | null, options: Options = {}): Reso
     [path],
   );
   return useSyncExternalStore(subscribe, () => resources.get(path ?? "")) as Resource<T>;
+}
+
+/** Requests the pages whose path begins with `prefix` at this interval, while something is in progress. Null: not now. */
+export function useRefresh(prefix: string | null, every = 1000): void {
+  useEffect(() => {
+    if (prefix === null) return;
+    const timer = setInterval(() => resources.refresh(prefix), every);
+    return () => clearInterval(timer);
+  }, [prefix, every]);
 }
 
 const tickers = new Set<() => void>();

@@ -72,6 +72,13 @@ test("the band lies between the fastest and the slowest run, as far as all have 
 
 test.each([
   [run({}), "326 operations per second.  P99 is 35.9 ms."],
+  ...[
+    ["better", "Better than previous runs."],
+    ["cannot say", "The comparison with previous runs is inconclusive."],
+  ].map(([verdict = "", text]): [Run, string] => [
+    run({ comparison: { before: [], remarks: [], values: [], verdict } }),
+    `326 operations per second. ${text} P99 is 35.9 ms.`,
+  ]),
   [run({ state: "cancelled" }), "The benchmark was cancelled. "],
   [
     run({

@@ -21,7 +21,7 @@ export interface Result {
   targets: { name: string; target: string; measured: string; outcome: string; why?: string; enforced?: boolean }[];
   notes: string[];
   /** Of the program that created the load; missing in old results. */
-  client?: { dropped?: number };
+  client?: { dropped?: number /** Why it was the bottleneck; empty: it was not. */; limited?: string };
 }
 
 export interface Progress {
@@ -88,10 +88,19 @@ export const settingsText = (settings: Settings) =>
     .map(([name, value]) => `${name.replaceAll("_", " ")} ${value}`)
     .join(", ");
 
+/** Why the result describes the load generator and not the cluster; empty: it does not. */
+export const limitOf = ({ result }: Run): string => result?.client?.limited ?? "";
+
+const COMPARED: Record<string, string> = {
+  better: "Better than previous runs.",
+  "no difference": "No change from previous runs.",
+  "cannot say": "The comparison with previous runs is inconclusive.",
+};
+
 const VERDICTS: Record<string, Tone> = { better: "ok", "no difference": "ok", worse: "warn", "cannot say": "unknown" };
 
-export function toneOf(run: BenchmarkSummary): Tone {
-  if (run.state === "failed" || run.state === "aborted") return "warn";
+export function toneOf(run: Run): Tone {
+  if (run.state === "failed" || run.state === "aborted" || limitOf(run)) return "warn";
   if (run.state === "running") return "info";
   return VERDICTS[run.verdict ?? ""] ?? "info";
 }
@@ -112,10 +121,10 @@ export function headlineOf(run: Run): [string, string] {
   const { throughput, latency } = run.result;
   const isAmongTargets = run.result.targets.some(({ name }) => name === "P99");
   const p99 = latency.p99_ms === null || isAmongTargets ? "" : ` P99 is ${digits(latency.p99_ms)} ms.`;
-  return [
-    `${digits(throughput)} operations per second.`,
-    `${run.comparison ? "No change from previous runs." : ""}${p99}`,
-  ];
+  const rest = limitOf(run)
+    ? "The load generator was the bottleneck, not the cluster."
+    : `${COMPARED[run.comparison?.verdict ?? ""] ?? ""}${p99}`;
+  return [`${digits(throughput)} operations per second.`, rest];
 }
 
 /** All operations: those that were dropped are neither successful nor failed. */

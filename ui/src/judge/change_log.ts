@@ -91,7 +91,9 @@ export function withValues(command: string, key: string, time: number): string {
   const at = Number.isNaN(time) ? "TIME" : new Date(time).toISOString().replace(/\.\d+Z$/, "Z");
   // A key that begins with a dash would be taken for a flag.
   const word = key.startsWith("-") ? `-- ${quoted(key)}` : quoted(key);
-  return command.replace(/ (--at|--to)=TIME(?: (KEY|PREFIX))?/, (_, flag: string, name?: string) =>
+  // Each plan needs a directory of its own.
+  const named = command.replace(/-TIME(?='?( --|$))/, `-${at.replace(/[-:]/g, "")}`);
+  return named.replace(/ (--at|--to)=TIME(?: (KEY|PREFIX))?/, (_, flag: string, name?: string) =>
     name ? ` ${flag}=${at} ${key ? word : name}` : ` ${flag}=${at}`,
   );
 }

@@ -19,6 +19,12 @@ test.each<[string, Event[], Alert[] | undefined, string]>([
   ["a firing alert", [fired(20)], [], "As logged."],
   ["an alert that waits to resolve", [fired(20)], [ended(19)], "The database was full."],
   ["a resolved alert", [fired(20)], [ended(20, 25)], "The database was full."],
+  [
+    "a member that was down",
+    [fired(20)],
+    [{ ...ended(20, 25), subject: "m2", headline: headline("One member was down.", "ok") }],
+    "m2 was down.",
+  ],
   ["an alert that fires again", [fired(30)], [ended(19, 25)], "As logged."],
   [
     "a member that is back",

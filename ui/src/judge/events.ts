@@ -86,7 +86,8 @@ function pastText(event: Event, events: readonly Event[], ended: readonly Alert[
       ({ id, pending_since: from, resolved_at: to }) =>
         id === textIn(event, "alert_id") && (parse(from) ?? 0) <= at && at <= (parse(to) ?? Infinity),
     );
-    return alert && wordsOf(alert.headline, at).text;
+    // The row is about one alert, and other members may have had the same problem.
+    return alert && wordsOf(alert.headline, at).text.replace(/^One member/, (words) => alert.subject || words);
   }
   const state = STATES[event.type];
   const isLater = (other: Event) => other.cluster === event.cluster && (parse(other.at) ?? 0) > at;

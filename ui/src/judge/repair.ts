@@ -1,7 +1,7 @@
 // The steps of a repair, and how many members are up during each.
 import type { ClusterRepairs, ClusterStatus, Member, Repair, RepairStep } from "../data/types";
-import { parse } from "../text/time";
-import { duration } from "../text/units";
+import { parse, since } from "../text/time";
+import { duration, list } from "../text/units";
 import type { Tone } from "./member";
 
 export interface PlannedStep {
@@ -21,7 +21,7 @@ const KINDS: Record<string, string> = {
   promote: "Learner promotion",
   disarm: "Alarm disarm",
 };
-export const titleOf = ({ kind }: Repair): string => KINDS[kind] ?? kind;
+export const titleOf = ({ kind }: Pick<Repair, "kind">): string => KINDS[kind] ?? kind;
 
 const TONES: Record<Repair["state"], Tone> = {
   proposed: "warn",
@@ -33,12 +33,28 @@ const TONES: Record<Repair["state"], Tone> = {
 };
 export const toneOfRepair = ({ state }: Repair): Tone => TONES[state];
 
-/** What is going on, and not how repairs are configured. `repairs`: those of one cluster. */
-export function repairsTitle(mode: ClusterRepairs["mode"], repairs: readonly Pick<Repair, "state">[]): string {
+/** What is going on, and not how repairs are configured. `repairs`: those of one cluster, the newest first. */
+export function repairsTitle(
+  mode: ClusterRepairs["mode"],
+  repairs: readonly Pick<Repair, "state">[],
+  hasPause = false,
+): string {
   const has = (state: Repair["state"]) => repairs.some((repair) => repair.state === state);
   if (mode === "off" && !has("running")) return "Repairs are off.";
   // An open repair has its own heading, which gives its state.
-  return has("running") || has("proposed") ? "Repairs" : "No repairs are pending.";
+  if (has("running") || has("proposed")) return "Repairs";
+  // After a success, the pause only keeps the same repair from running again.
+  return hasPause && repairs[0]?.state !== "done" ? "Repairs are paused." : "No repairs are pending.";
+}
+
+/** One sentence for the pauses that have the same end and reason. */
+export function pauseTexts(pauses: ClusterRepairs["pauses"], now: number): string[] {
+  const kinds = new Map<string, string[]>();
+  for (const pause of pauses) {
+    const when = `until ${since(Date.parse(pause.until), now)}, because ${pause.reason}`;
+    kinds.set(when, [...(kinds.get(when) ?? []), titleOf(pause).toLowerCase()]);
+  }
+  return [...kinds].map(([when, names]) => `Paused ${when}: ${list(names)}.`);
 }
 
 /** Who approved, requested, rejected or stopped it, and why. */

@@ -60,11 +60,21 @@ function allowsCluster(text: string, cluster: string): boolean {
   }
 }
 
+const canMute = ({ matchers }: Silence, cluster: string) => matchers.every((each) => allowsCluster(each, cluster));
+
+const STATES: readonly Silence["state"][] = ["active", "pending", "expired"];
+
+/** The silences of a cluster, or of all: the active ones first, then the pending ones, then the last to have ended. */
+export function listedSilences(cluster: string | null, silences: readonly Silence[]): Silence[] {
+  const time = (each: Silence) => (each.state === "expired" ? -Date.parse(each.ends_at) : Date.parse(each.starts_at));
+  return silences
+    .filter((each) => cluster === null || canMute(each, cluster))
+    .sort((a, b) => STATES.indexOf(a.state) - STATES.indexOf(b.state) || time(a) - time(b));
+}
+
 /** The active silences that can mute alerts of this cluster. */
 export const activeOn = (cluster: string, silences: readonly Silence[]): Silence[] =>
-  silences.filter(
-    ({ state, matchers }) => state === "active" && matchers.every((each) => allowsCluster(each, cluster)),
-  );
+  silences.filter((each) => each.state === "active" && canMute(each, cluster));
 
 /** "Silenced by ann until 15:05", when the first of their silences ends. Undefined if one of the alerts is still sent. */
 export function silencedText(alerts: readonly Alert[], silences: readonly Silence[], now: number): string | undefined {

@@ -1,6 +1,7 @@
 // The timeline of an incident: what its facts look like, and which of them fit on paper.
 import type { IncidentFact } from "../data/types";
 import { clock, minute, moment, parse, sameDay, since } from "../text/time";
+import { count } from "../text/units";
 import type { Mark } from "./events";
 import type { Tone } from "./member";
 
@@ -37,7 +38,18 @@ export function turningMarks(facts: readonly IncidentFact[]): Mark[] {
   return ends.length < impacts.length ? [began] : [began, { at: Math.max(...ends), text: "Problem ended", tone: "" }];
 }
 
-const TO_DO = /^to[- ]?do:?\s*/i;
+const TO_DO = /^(to[- ]?do\s*:|todo\b(?!-))\s*/i;
+
+// The monitor's limit.
+const NOTE_BYTES = 4000;
+
+/** Why the monitor would refuse a note; undefined: it would not. */
+export function faultOfNote(text: string): string | undefined {
+  if (text.trim() === "") return "The note is empty.";
+  const { read } = new TextEncoder().encodeInto(text, new Uint8Array(NOTE_BYTES));
+  const excess = [...text.slice(read)].length;
+  return excess > 0 ? `The note is too long by ${count(excess, "character")}.` : undefined;
+}
 
 /** Notes that begin with "To do:". */
 export const tasksOf = (facts: readonly IncidentFact[]) =>

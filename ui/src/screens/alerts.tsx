@@ -111,7 +111,7 @@ export function Alerts({ cluster }: { cluster: string | null }) {
           )}
           {tab === "history" && <AlertHistory cluster={cluster} />}
           {tab === "rules" && <Rules clusters={cluster === null ? clusters : [cluster]} alerts={alerts} />}
-          {tab === "silences" && <Silences />}
+          {tab === "silences" && <Silences cluster={cluster} />}
           {tab === "channels" && (may("read") ? <Channels /> : known && <p className="section">{NO_CHANNELS}</p>)}
         </div>
         {draft && (

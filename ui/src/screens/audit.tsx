@@ -34,7 +34,7 @@ function Result({ entry: { what, target, status, why } }: { entry: AuditEntry })
 
 function Entries({ who }: { who: string | null }) {
   const now = useNow(MINUTE);
-  const pages = usePages<AuditEntry>("/api/v1/audit", "entries", { who });
+  const pages = usePages<AuditEntry>("/api/v1/audit", "entries", { q: who });
   return (
     <>
       <table className="audit">

@@ -1,5 +1,5 @@
 // Backups of a cluster: what a restore would lose, how long it takes, and which backups were tried.
-import { useEffect, useState } from "react";
+import { useState } from "react";
 import { setParameters, useView } from "../address";
 import { Block, Unreadable } from "../components/block";
 import { Command } from "../components/command";
@@ -13,10 +13,11 @@ import { Sign } from "../components/sign";
 import { usePageTitle } from "../components/title";
 import { change, query } from "../data/client";
 import { useEvents } from "../data/cluster";
-import { MINUTE, resources, useNow, useResource } from "../data/page";
+import { MINUTE, resources, useNow, useRefresh, useResource } from "../data/page";
 import { useRights } from "../data/rights";
 import type { BackupRecord, Backups, Deletions } from "../data/types";
 import { proofOf, restoreTitle, TONES, verificationText } from "../judge/backup";
+import { printable } from "../text/names";
 import { since } from "../text/time";
 import { integer, size } from "../text/units";
 import { ChangeLogSection } from "./backups/change_log";
@@ -119,11 +120,7 @@ function Schedule({ page, now }: { page: Backups; now: number }) {
 
 function BackUpNow({ page: { cluster, location, activity } }: { page: Backups }) {
   const { may } = useRights();
-  useEffect(() => {
-    if (!activity) return;
-    const timer = setInterval(() => resources.refresh(PATH), 1000);
-    return () => clearInterval(timer);
-  }, [activity]);
+  useRefresh(activity ? PATH : null);
   if (!location || activity === "backup") return null;
   if (!may("operate", cluster)) return <ReadOnly action="operate" cluster={cluster} />;
   const start = async () => {
@@ -149,9 +146,36 @@ function scrollIfLinked(section: HTMLElement | null): void {
   if (section && location.hash === `#${section.id}`) section.scrollIntoView();
 }
 
+function Deletion({ deletion, now }: { deletion: Deletions["deletions"][number]; now: number }) {
+  const { folder, restored_at: restored } = deletion;
+  return (
+    <div>
+      <p>
+        <Sign tone={restored || deletion.backup || deletion.in_change_log ? "ok" : "warn"} />
+        <Moment at={deletion.at} now={now} /> · {restored ? deletion.summary : <b>{deletion.summary}</b>}
+      </p>
+      {restored ? (
+        <p className="second">
+          <b>Restored:</b> at <Moment at={restored} now={now} />, <code>{printable(folder ?? "")}</code> had as many
+          keys as before.
+        </p>
+      ) : (
+        <>
+          <p className="second">
+            <Prose text={deletion.recovery} /> To{" "}
+            {deletion.target || folder ? "undo the deletion" : "see what can be restored"}, run this on the monitor’s
+            host:
+          </p>
+          <Command text={deletion.command} />
+        </>
+      )}
+    </div>
+  );
+}
+
 function DeletionList({ cluster, now }: { cluster: string; now: number }) {
   const path = query("/api/v1/kv/deletions", { cluster });
-  const { data, problem } = useResource<Deletions>(path, { every: 30_000, topics: ["event"] });
+  const { data, problem } = useResource<Deletions>(path, { every: 10_000, topics: ["event"] });
   const [showsAll, setShowsAll] = useState(false);
   if (!data) return <Unreadable problem={problem} name="The deletions" />;
   const shown = showsAll ? data.deletions : data.deletions.slice(0, FIRST_DELETIONS);
@@ -159,17 +183,7 @@ function DeletionList({ cluster, now }: { cluster: string; now: number }) {
     <section id="deletions" ref={scrollIfLinked} className="section half">
       <h2>Deletions</h2>
       {shown.map((deletion) => (
-        <div key={`${deletion.revision} ${deletion.target}`}>
-          <p>
-            <Sign tone={deletion.backup || deletion.in_change_log ? "ok" : "warn"} />
-            <Moment at={deletion.at} now={now} /> · <b>{deletion.summary}</b>
-          </p>
-          <p className="second">
-            <Prose text={deletion.recovery} /> To {deletion.target ? "undo the deletion" : "see what can be restored"},
-            run this on the monitor’s host:
-          </p>
-          <Command text={deletion.command} />
-        </div>
+        <Deletion key={`${deletion.revision} ${deletion.target}`} deletion={deletion} now={now} />
       ))}
       {shown.length < data.deletions.length && (
         <button type="button" onClick={() => setShowsAll(true)}>

@@ -1,5 +1,5 @@
 // Benchmarks: start one, follow it, and compare it with earlier ones.
-import { useMemo } from "react";
+import { useMemo, useRef } from "react";
 import { useView } from "../address";
 import { ActionButton, useAction } from "../components/action";
 import { Block, ProblemText } from "../components/block";
@@ -7,7 +7,7 @@ import { Moment } from "../components/moment";
 import { Sign } from "../components/sign";
 import { usePageTitle } from "../components/title";
 import { change, query } from "../data/client";
-import { MINUTE, resources, useNow, useResource } from "../data/page";
+import { MINUTE, resources, useNow, useRefresh, useResource } from "../data/page";
 import { useRights } from "../data/rights";
 import { onMonitor } from "../data/root";
 import {
@@ -15,6 +15,7 @@ import {
   countsOf,
   FIRST_SETTINGS,
   headlineOf,
+  limitOf,
   type Run,
   settingsOf,
   settingsText,
@@ -59,6 +60,7 @@ function Running({ run }: { run: Run }) {
 function Targets({ run }: { run: Run }) {
   const targets = targetsOf(run);
   if (targets.length === 0) return null;
+  const met = limitOf(run) ? "info" : "ok";
   return (
     <>
       <h2 className={run.comparison ? "section" : undefined}>Targets</h2>
@@ -66,7 +68,7 @@ function Targets({ run }: { run: Run }) {
         {targets.map(({ name, measured, target, outcome, why }) => (
           <li key={name}>
             <div>
-              <Sign tone={outcome === "met" ? "ok" : outcome === "missed" ? "warn" : "unknown"} />
+              <Sign tone={outcome === "met" ? met : outcome === "missed" ? "warn" : "unknown"} />
               <b>{name}:</b> {measured}
               <p className="second">
                 Target: {target}. {sentence(why)}
@@ -114,6 +116,7 @@ function RunDetails({ run, cluster }: { run: Run; cluster: string | null }) {
             {run.scheduled ? "Scheduled run" : "Run"} started at <Moment at={run.started_at} now={now} text={since} />:{" "}
             {how}.{result ? ` ${countsOf(result)}` : ""}
           </p>
+          {limitOf(run) && <p>{sentence(limitOf(run))} The cluster may be faster than this result.</p>}
         </div>
         <div className="push">
           <StartButton cluster={run.cluster} text="Run again" settings={settingsOf(run)} />
@@ -177,10 +180,13 @@ export function Benchmark({ cluster, id }: { cluster: string | null; id: string 
   const newest = [...own].sort((a, b) => b.started_at.localeCompare(a.started_at))[0];
   // The list has only the latest runs.
   const shown = id ?? newest?.id;
-  const running = own.some((run) => run.id === shown && run.state === "running");
-  // Another path while it runs, so that the resource is requested more often.
-  const path = shown ? `${BENCHMARKS}/${encodeURIComponent(shown)}${running ? "?" : ""}` : null;
-  const run = useResource<Run>(path, { every: running ? 1000 : 0, topics: ["event"] });
+  const path = shown ? `${BENCHMARKS}/${encodeURIComponent(shown)}` : null;
+  const answer = useResource<Run>(path, { topics: ["event"] });
+  useRefresh(answer.data?.state === "running" ? path : null);
+  // While a newer run is loading, the last one stays, and with it a form that is open.
+  const last = useRef<Run>();
+  if (answer.data) last.current = answer.data;
+  const run = id === null && !answer.problem ? { ...answer, data: last.current } : answer;
   usePageTitle(`Benchmark${cluster ? ` · ${cluster}` : ""}`);
   if (!shown) return <Block of={runs}>{() => <NoRun cluster={cluster} />}</Block>;
   return <Block of={run}>{(details) => <RunDetails run={details} cluster={cluster} />}</Block>;

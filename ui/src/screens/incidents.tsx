@@ -151,7 +151,8 @@ function Table({ incidents, isSearch }: { incidents: readonly Incident[]; isSear
 export function IncidentsScreen({ cluster }: { cluster: string | null }) {
   const { parameters } = useView();
   const state = CHOICES.find((each) => each.value === parameters.get("state"))?.value ?? "all";
-  const [words, setWords] = useState("");
+  const typed = parameters.get("q") ?? "";
+  const words = typed.trim();
   const [limit, setLimit] = useState(PAGE);
   const answer = useIncidents({
     cluster: cluster ?? parameters.get("cluster"),
@@ -179,7 +180,8 @@ export function IncidentsScreen({ cluster }: { cluster: string | null }) {
             aria-label="Find"
             placeholder="Search incidents"
             data-key="/"
-            onChange={(event) => setWords(event.target.value.trim())}
+            value={typed}
+            onChange={(event) => setParameters({ q: event.target.value || null }, true)}
           />
           <ReportButton cluster={cluster} />
         </span>

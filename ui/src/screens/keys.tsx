@@ -11,27 +11,25 @@ import { Rows } from "../components/rows";
 import { Sign } from "../components/sign";
 import { usePageTitle } from "../components/title";
 import { WritesSection } from "../components/writes/writes";
-import { Problem, query } from "../data/client";
+import { Problem, query, send } from "../data/client";
 import { HOUR, rangeOf, timesOf, useFittedWindow } from "../data/history";
-import { useNow, useResource } from "../data/page";
+import { MINUTE, useNow, useResource } from "../data/page";
 import { useRights } from "../data/rights";
 import type { Key, Prefixes, PrefixHistory } from "../data/types";
 import { useWrites } from "../data/writes";
 import { largestText, measured, type PrefixUse, read, sorted } from "../judge/prefixes";
 import { printable } from "../text/names";
 import { sentence } from "../text/sentence";
-import { count, size, UNKNOWN } from "../text/units";
+import { count, size } from "../text/units";
 import { COUNT_PATH, Count } from "./keys/count";
 import { growthText, PrefixTable } from "./keys/prefixes";
 import { READ_PATH, Source } from "./keys/source";
-import { Value } from "./keys/value";
+import { nameOf, Value } from "./keys/value";
 import { LENGTHS } from "./metrics/ranges";
-
-const nameOf = (key: Key) => key.key ?? `base64:${key.key_base64 ?? UNKNOWN}`;
 
 function Content({ cluster, prefix }: { cluster: string; prefix: string }) {
   const pages = usePages<Key>("/api/v1/kv", "keys", { cluster, prefix, keys_only: "true" }, []);
-  const [open, setOpen] = useState<string>();
+  const [open, setOpen] = useState<Key>();
   return (
     <div className="section">
       {pages.rows.length > 0 && (
@@ -46,17 +44,13 @@ function Content({ cluster, prefix }: { cluster: string; prefix: string }) {
           </thead>
           <Rows rows={pages.rows} columns={4} height={33} keyOf={nameOf}>
             {(key) => (
-              <tr className={open === key.key ? "selected" : undefined}>
+              <tr className={open && nameOf(open) === nameOf(key) ? "selected" : undefined}>
                 <td className="wrap">
-                  {key.key === null ? (
-                    <code>{nameOf(key)}</code>
-                  ) : (
-                    <button type="button" className="plain" data-row onClick={() => setOpen(key.key ?? undefined)}>
-                      <code>
-                        <Path text={key.key} />
-                      </code>
-                    </button>
-                  )}
+                  <button type="button" className="plain" data-row onClick={() => setOpen(key)}>
+                    <code>
+                      <Path text={nameOf(key)} />
+                    </code>
+                  </button>
                 </td>
                 <td className="num">{key.version}</td>
                 <td className="num">{key.mod_revision}</td>
@@ -67,7 +61,7 @@ function Content({ cluster, prefix }: { cluster: string; prefix: string }) {
         </table>
       )}
       <MoreButton pages={pages} empty={prefix ? "No keys match this prefix." : "The cluster has no keys."} />
-      {open !== undefined && <Value key={open} cluster={cluster} name={open} onClose={() => setOpen(undefined)} />}
+      {open && <Value key={nameOf(open)} cluster={cluster} of={open} onClose={() => setOpen(undefined)} />}
     </div>
   );
 }
@@ -103,6 +97,9 @@ function useKeyAccess(cluster: string): KeyAccess {
   return { counts, keys: isOn, text: isOn ? on : isOn === false ? off : "" };
 }
 
+// The monitor answers when the scan ends or its own timeout does, and then says why.
+const SCAN = { send: (path: string) => send(path, { signal: AbortSignal.timeout(5 * MINUTE) }) };
+
 /** What the monitor has measured; below a prefix, what etcd says now if keys may be read. */
 function usePrefixes(cluster: string, under: string, from: string, { counts, keys: mayRead }: KeyAccess) {
   const isCounted = counts && (under === "" || mayRead === false);
@@ -111,7 +108,7 @@ function usePrefixes(cluster: string, under: string, from: string, { counts, key
   const isMeasured = history.data !== undefined && history.data.measured_at !== null;
   // Reading all keys is expensive, so a lost connection does not cause it.
   const isMissing = under !== "" || history.problem instanceof Problem || (history.data && !isMeasured);
-  const now = useResource<Prefixes>(mayRead && isMissing ? query(READ_PATH, { cluster, under }) : null, {}).data;
+  const now = useResource<Prefixes>(mayRead && isMissing ? query(READ_PATH, { cluster, under }) : null, SCAN).data;
   const use = isMeasured && history.data ? measured(history.data) : now && read(now);
   return { use, now, history: history.data };
 }

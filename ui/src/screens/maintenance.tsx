@@ -5,7 +5,7 @@ import { Link } from "../components/link";
 import { Moment } from "../components/moment";
 import { Name } from "../components/name";
 import { usePageTitle } from "../components/title";
-import { useMaintenance, useMaintenanceList } from "../data/maintenance";
+import { isCancelled, useMaintenance, useMaintenanceList } from "../data/maintenance";
 import { MINUTE, useNow } from "../data/page";
 import type { Maintenance } from "../data/types";
 import { wordsOf } from "../judge/headline";
@@ -28,7 +28,7 @@ function List({ rows, title, withCluster }: ListProps) {
   return (
     <section className="section">
       <h2>{title}</h2>
-      <table className="history">
+      <table className="maintenances">
         <thead>
           <tr>
             <th>Start</th>
@@ -47,9 +47,13 @@ function List({ rows, title, withCluster }: ListProps) {
                 <td>
                   <Moment at={work.starts_at} now={now} text={since} />
                 </td>
-                <td>
-                  <Moment at={work.ended_at ?? work.until} now={now} text={since} />
-                </td>
+                {isCancelled(work) ? (
+                  <td>Cancelled</td>
+                ) : (
+                  <td data-before="to">
+                    <Moment at={work.ended_at ?? work.until} now={now} text={since} />
+                  </td>
+                )}
                 {withCluster && (
                   <td>
                     <Name text={work.cluster} />
@@ -60,7 +64,7 @@ function List({ rows, title, withCluster }: ListProps) {
                     {text} {impact}
                   </Link>
                 </td>
-                <td>{work.by}</td>
+                <td data-before="by">{work.by}</td>
                 <td className="wrap">{work.reason ?? ""}</td>
               </tr>
             );

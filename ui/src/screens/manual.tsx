@@ -7,6 +7,7 @@ import { Link } from "../components/link";
 import { Markdown } from "../components/markdown";
 import { usePageTitle } from "../components/title";
 import { Problem } from "../data/client";
+import { THIS_MONITOR } from "../data/cluster";
 import { useManualPage, useReadableClusters, useTarget } from "../data/manual";
 import { loginAddress } from "../data/page";
 import { byName, nameOf } from "../judge/member";
@@ -113,8 +114,9 @@ export function ManualScreen({ view, isPublic }: { view: View; isPublic: boolean
   const file = view.id ?? GUIDE;
   const isRunbook = file.startsWith("runbooks/");
   const [only, ...others] = useReadableClusters();
+  const named = view.parameters.get("cluster");
   const subject = {
-    cluster: view.parameters.get("cluster") ?? (others.length === 0 ? only : undefined),
+    cluster: (named === THIS_MONITOR ? null : named) ?? (others.length === 0 ? only : undefined),
     member: view.parameters.get("member"),
   };
   const { target, isLoading } = useTarget(isRunbook ? subject : {});

@@ -145,7 +145,8 @@ function Content({ status }: { status: ClusterStatus }) {
         quorum={quorum}
         note={areKnown ? note.filter(Boolean).join(" ") : undefined}
       >
-        {alerts.problem ? <TryAgain /> : <AcknowledgeAll alerts={serious} />}
+        {alerts.problem && <TryAgain />}
+        <AcknowledgeAll alerts={serious} />
         {incident && (
           <Link className="button" href={incidentAddress(incident)} data-key="i">
             Open incident

@@ -24,10 +24,13 @@ import { LastHour } from "./last_hour";
 
 const METRICS = [...ROLE_METRICS, "db_size_bytes", "apply_lag_entries", "wal_fsync_p99_seconds"];
 
-/** Those that were open; the worst first. */
+/** Those whose problems had begun, even if no alert was firing yet; the worst first. */
 export const openAt = (incidents: readonly Incident[], at: number): Incident[] =>
   incidents
-    .filter(({ started_at: from, ended_at: to }) => Date.parse(from) <= at && (to === null || Date.parse(to) > at))
+    .filter(
+      ({ began_at: began, started_at: fired, ended_at: to }) =>
+        Date.parse(began ?? fired) <= at && (to === null || Date.parse(to) > at),
+    )
     .sort(byTone);
 
 function Incidents({ cluster, at, now }: { cluster: string; at: number; now: number }) {
@@ -36,14 +39,20 @@ function Incidents({ cluster, at, now }: { cluster: string; at: number; now: num
     cluster,
     severity: "warning",
     from: time,
-    to: new Date(at + 1).toISOString(),
+    // The monitor selects by the first alert, which fires after the problem has begun.
+    to: new Date(at + HOUR).toISOString(),
     limit: 50,
   });
   return (
     <Block of={answer} name="The incidents">
       {({ incidents }) => {
         const open = openAt(incidents, at);
-        if (open.length === 0) return <p className="section">No incident was open at this time.</p>;
+        if (open.length === 0)
+          return (
+            <p className="section">
+              No incident covers this time. A problem that ends before its alert fires has no incident.
+            </p>
+          );
         return (
           <ul className="lines section">
             {open.map((incident) => {
@@ -112,7 +121,26 @@ function Members({ cluster, at }: { cluster: string; at: number }) {
   );
 }
 
+const BackToLive = () => (
+  <button type="button" onClick={() => setParameters({ at: null })}>
+    Back to live
+  </button>
+);
+
 export function PastOverview({ cluster, at }: { cluster: string; at: number }) {
+  const now = useNow(10_000);
+  if (at <= now) return <AsItWas cluster={cluster} at={at} />;
+  return (
+    <div className="notice past" role="status">
+      <h1 title={utc(at)}>
+        {since(at, now)} {zone(at)} is in the future.
+      </h1>
+      <BackToLive />
+    </div>
+  );
+}
+
+function AsItWas({ cluster, at }: { cluster: string; at: number }) {
   const now = useNow(MINUTE);
   const columns = useColumns(useMembers(cluster).data?.members);
   const time = new Date(at).toISOString();
@@ -125,9 +153,7 @@ export function PastOverview({ cluster, at }: { cluster: string; at: number }) {
         <h1 title={utc(at)}>
           {cluster} as it was at {shown}
         </h1>
-        <button type="button" onClick={() => setParameters({ at: null })}>
-          Back to live
-        </button>
+        <BackToLive />
       </div>
       <Incidents cluster={cluster} at={at} now={now} />
       <Members cluster={cluster} at={at} />

@@ -11,6 +11,7 @@ import { MINUTE, useNow } from "../data/page";
 import type { ClusterRepairs, Repair } from "../data/types";
 import { decisionOf, repairsTitle, resultOf, titleOf, toneOfRepair } from "../judge/repair";
 import { count } from "../text/units";
+import { Pauses } from "./repairs/pauses";
 
 const MODES: Record<ClusterRepairs["mode"], string> = {
   off: "To turn them on, set `remediation.mode: approve` for this cluster in the configuration. Each repair then waits for your approval.",
@@ -56,18 +57,20 @@ export function RepairsScreen({ cluster }: { cluster: string }) {
         const own = answer.repairs.filter((each) => each.cluster === cluster);
         const ended = own.filter((each) => !isOpen(each));
         const mode = plan?.mode ?? "off";
+        const hasPause = Boolean(plan?.pauses?.length);
+        const waitsForPause = plan?.pauses?.some(({ reason }) => plan.waiting_for?.includes(reason));
         return (
           <>
             <div className="title">
               <div>
-                <h1>{repairsTitle(mode, own)}</h1>
+                <h1>{repairsTitle(mode, own, hasPause)}</h1>
                 <p>
                   <Prose text={MODES[mode]} />
                 </p>
                 {plan?.repaired_by && (
                   <p>The monitor {plan.repaired_by} runs this cluster’s repairs. Your decisions are forwarded to it.</p>
                 )}
-                {plan?.waiting_for && !own.some(isOpen) && (
+                {plan?.waiting_for && !waitsForPause && !own.some(isOpen) && (
                   <p>
                     The next repair is on hold: <Prose text={plan.waiting_for} />.
                   </p>
@@ -78,6 +81,7 @@ export function RepairsScreen({ cluster }: { cluster: string }) {
             {own.filter(isOpen).map((repair) => (
               <OpenRepair key={repair.id} repair={repair} plan={plan} />
             ))}
+            {plan && hasPause && <Pauses plan={plan} now={now} />}
             {ended.length === 0 && <p className="section">No past repairs.</p>}
             {ended.length > 0 && (
               <table className="section top repairs">

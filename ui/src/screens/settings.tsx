@@ -8,7 +8,7 @@ import { Monitors } from "../components/monitors";
 import { setShortcutsOff, shortcutsAreOff } from "../components/shortcuts";
 import { Sign, toneOf } from "../components/sign";
 import { usePageTitle } from "../components/title";
-import { useConfiguration, useMe } from "../data/cluster";
+import { THIS_MONITOR, useConfiguration, useMe } from "../data/cluster";
 import { useHistoryStatus } from "../data/history";
 import { loginAddress, useResource } from "../data/page";
 import { useRights } from "../data/rights";
@@ -18,9 +18,6 @@ import { useAllAlerts } from "../data/stream";
 import type { Health, HistoryStatus } from "../data/types";
 import { age, count, UNKNOWN } from "../text/units";
 import { Channels } from "./alerts/channels";
-
-// The alerts about the monitor itself have this in the place of a cluster's name.
-const THIS_MONITOR = "etcd-monitor";
 
 function historyText({ kept, type, in: place }: HistoryStatus): string {
   if (!kept) return "disabled";

@@ -40,7 +40,8 @@ export function sectionsOf(file: string, tokens: readonly Token[]): Section[] {
   return sections;
 }
 
-const FILLER = /^(a|an|the|is|are|do|does|i|my|how|what|why|can|to|of|in|on|for)$/;
+const FILLERS = "a|an|the|is|are|do|does|i|my|how|what|why|can|to|of|in|on|for|from|with";
+const FILLER = new RegExp(`^(${FILLERS})$`);
 
 /** What a query asks for, in lower case: "How do I restore backups?" is "restor" and "backup". */
 export function termsOf(query: string): string[] {
@@ -52,13 +53,20 @@ export function termsOf(query: string): string[] {
 /** A runbook does not call itself one, so in runbooks that word is not looked for. */
 const withoutKind = (query: string) => query.replace(/(^|\s)runbooks?(\s+(for|of))?(?=\s|$)/gi, "").trim() || query;
 
-const askedBy = (query: string) => ({ terms: termsOf(query), phrase: query.trim().toLowerCase() });
+const literal = (term: string) => `${term.replace(/\W/g, "\\$&")}\\w*`;
+
+/** `inOrder` finds "restore the cluster from a backup" for "restore cluster from backup". */
+function askedBy(query: string) {
+  const terms = termsOf(query);
+  const inOrder = terms.length > 1 ? new RegExp(terms.map(literal).join(`(?: (?:${FILLERS}))* `)) : undefined;
+  return { terms, inOrder, phrase: query.trim().toLowerCase() };
+}
 
 /** The sections that have all terms. Matches in titles count most, then the whole query, then repeated matches. */
 export function search(sections: readonly Section[], query: string): Section[] {
   const [inRunbooks, elsewhere] = [askedBy(withoutKind(query)), askedBy(query)];
   const scored = sections.flatMap((section) => {
-    const { terms, phrase } = section.file.startsWith("runbooks/") ? inRunbooks : elsewhere;
+    const { terms, inOrder, phrase } = section.file.startsWith("runbooks/") ? inRunbooks : elsewhere;
     const [page = "", heading = "", text = ""] = [section.page, section.heading, section.text].map((part) =>
       part.toLowerCase(),
     );
@@ -66,7 +74,10 @@ export function search(sections: readonly Section[], query: string): Section[] {
       const inTitles = ((heading || page).includes(term) ? 3 : 0) + (page.includes(term) ? 2 : 0);
       return inTitles + Math.min(2, Math.log1p(text.split(term).length - 1));
     });
-    const bonus = ((heading || page) === phrase ? 6 : 0) + (`${heading} ${text}`.includes(phrase) ? 3 : 0);
+    const all = `${heading} ${text}`;
+    const bonus =
+      ((heading || page) === phrase ? 6 : 0) +
+      (all.includes(phrase) || inOrder?.test(all) ? 3 * Math.max(1, terms.length - 1) : 0);
     return scores.length === 0 || scores.includes(0) ? [] : { section, score: scores.reduce((a, b) => a + b, bonus) };
   });
   return scored.sort((a, b) => b.score - a.score).map(({ section }) => section);
@@ -78,7 +89,7 @@ export function excerptOf({ text }: Section, query: string): string[] {
   const lower = text.toLowerCase();
   const byRarity = [...terms].sort((a, b) => lower.split(a).length - lower.split(b).length);
   const first = [query.trim().toLowerCase(), ...byRarity].map((each) => lower.indexOf(each)).find((at) => at >= 0) ?? 0;
-  const pattern = new RegExp(`(${terms.map((term) => `${term.replace(/\W/g, "\\$&")}\\w*`).join("|")})`, "i");
+  const pattern = new RegExp(`(${terms.map(literal).join("|")})`, "i");
   const from = first > 60 ? text.lastIndexOf(" ", first - 60) + 1 : 0;
   const to = text.indexOf(" ", first + 140);
   const isCut = to >= 0 && to < text.length - 1;

@@ -90,7 +90,7 @@ function Row({ group, clusters, alerts }: Props & { group: RuleGroup }) {
 
 function Table({ rules, ...props }: Props & { rules: readonly Rule[] }) {
   const [text, setText] = useState("");
-  const found = rules.filter((rule) => rule.name.toLowerCase().includes(text.toLowerCase()));
+  const found = rules.filter((rule) => rule.name.toLowerCase().includes(text.trim().toLowerCase()));
   return (
     <>
       <input
@@ -122,6 +122,7 @@ function Table({ rules, ...props }: Props & { rules: readonly Rule[] }) {
           ))}
         </tbody>
       </table>
+      {found.length === 0 && <p className="section">No rule matches “{text.trim()}”.</p>}
     </>
   );
 }

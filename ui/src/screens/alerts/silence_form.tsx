@@ -1,12 +1,11 @@
 // A new silence, or those that an incident needs, with the alerts and messages that they mute.
 import { type KeyboardEvent, useEffect, useState } from "react";
-import { savedName, saveName } from "../../components/acknowledge";
-import { ActionButton, useAction } from "../../components/action";
+import { AuthorField, saveName } from "../../components/acknowledge";
+import { ActionButton, NOT_BLANK, useAction } from "../../components/action";
 import { ProblemText } from "../../components/block";
 import { Pick } from "../../components/pick";
 import { change } from "../../data/client";
-import { MINUTE, resources, useNow } from "../../data/page";
-import { useRights } from "../../data/rights";
+import { resources, useNow } from "../../data/page";
 import type { Alert, SilencePreview } from "../../data/types";
 import { type Label, matchText, mutesCritical, withLabel } from "../../judge/silence";
 import { fieldText, fieldTime, since } from "../../text/time";
@@ -216,9 +215,8 @@ export function SilenceForm({ silences, choices, alerts, onClose, onCreated }: P
   const [start, setStart] = useState(Number.NaN);
   const [length, setLength] = useState("4 h");
   const [asked, setAsked] = useState(false);
-  const { namesAuthor } = useRights();
   const effect = useEffectOf([matchers, ...others]);
-  const now = useNow(MINUTE);
+  const now = useNow();
   const seconds = parseDuration(length);
   const firing = alerts?.filter((each) => each.state === "firing");
   const isCritical = mutesCritical(effect.preview?.alerts ?? [], firing ?? []);
@@ -230,7 +228,7 @@ export function SilenceForm({ silences, choices, alerts, onClose, onCreated }: P
     if (by) saveName(by);
     const settings = {
       for: `${seconds}s`,
-      comment: String(form.get("comment")),
+      comment: String(form.get("comment")).trim(),
       ...(isLater ? { starts_at: new Date(start).toISOString() } : {}),
       ...(by ? { created_by: by } : {}),
     };
@@ -276,14 +274,9 @@ export function SilenceForm({ silences, choices, alerts, onClose, onCreated }: P
       </p>
       <label>
         Reason
-        <input name="comment" required />
+        <input name="comment" {...NOT_BLANK} />
       </label>
-      {!namesAuthor && (
-        <label>
-          Your name
-          <input name="by" required defaultValue={savedName()} autoComplete="name" />
-        </label>
-      )}
+      <AuthorField />
       <Preview effect={effect} firing={firing} />
       <p className="note section">
         Matching alerts stay muted even if they become critical. All others are still sent.

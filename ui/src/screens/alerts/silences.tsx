@@ -7,6 +7,7 @@ import { MINUTE, resources, useNow } from "../../data/page";
 import { useRights } from "../../data/rights";
 import { useSilences } from "../../data/silences";
 import type { Silence } from "../../data/types";
+import { listedSilences } from "../../judge/silence";
 import { since } from "../../text/time";
 import { UNKNOWN } from "../../text/units";
 
@@ -16,9 +17,10 @@ function Row({ silence, now }: { silence: Silence; now: number }) {
     await change("DELETE", `/api/v1/silences/${encodeURIComponent(silence.id)}`);
     resources.refresh("/api/v1/");
   });
+  const isCancelled = Date.parse(silence.ends_at) < Date.parse(silence.starts_at);
   return (
     <tr>
-      <td>{silence.state}</td>
+      <td>{isCancelled ? "cancelled" : silence.state}</td>
       <td className="wrap">
         {silence.matchers.map((matcher) => (
           <span key={matcher} className="chip">
@@ -26,13 +28,13 @@ function Row({ silence, now }: { silence: Silence; now: number }) {
           </span>
         ))}
       </td>
-      <td>
+      <td data-before="from">
         <Moment at={silence.starts_at} now={now} text={since} />
       </td>
-      <td>
-        <Moment at={silence.ends_at} now={now} text={since} />
+      <td data-before="until">
+        <Moment at={isCancelled ? null : silence.ends_at} now={now} text={since} />
       </td>
-      <td>{silence.created_by ?? UNKNOWN}</td>
+      <td data-before="by">{silence.created_by ?? UNKNOWN}</td>
       <td className="wrap">{silence.comment ?? ""}</td>
       <td className="num">
         {silence.state !== "expired" && maySomewhere("alert") && (
@@ -46,12 +48,13 @@ function Row({ silence, now }: { silence: Silence; now: number }) {
   );
 }
 
-export function Silences() {
+export function Silences({ cluster }: { cluster: string | null }) {
   const now = useNow(MINUTE);
   const answer = useSilences();
+  const silences = listedSilences(cluster, answer.data?.silences ?? []);
   return (
     <Block of={answer}>
-      {({ silences }) =>
+      {() =>
         silences.length === 0 ? (
           <p className="section">No silences.</p>
         ) : (

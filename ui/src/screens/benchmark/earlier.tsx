@@ -8,7 +8,7 @@ import { useEvents } from "../../data/cluster";
 import { MINUTE, useNow, useResource } from "../../data/page";
 import type { Resource } from "../../data/resources";
 import type { Benchmarks, Event } from "../../data/types";
-import { type Run, toneOf } from "../../judge/benchmark";
+import { limitOf, type Run, toneOf } from "../../judge/benchmark";
 import { parse, since } from "../../text/time";
 import { digits, UNKNOWN } from "../../text/units";
 
@@ -84,7 +84,11 @@ function RunTable({ cluster, rows }: { cluster: string | null; rows: readonly Ru
             <td>
               <Sign tone={toneOf(run)} />
               <Link href={address(cluster, "benchmark", run.id)} data-row>
-                {run.state === "finished" ? (run.verdict ?? "not compared") : run.state}
+                {run.state === "finished"
+                  ? limitOf(run)
+                    ? "generator limited"
+                    : (run.verdict ?? "not compared")
+                  : run.state}
               </Link>
             </td>
             <td className="num">{run.result ? digits(run.result.throughput) : UNKNOWN}</td>

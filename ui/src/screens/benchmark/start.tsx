@@ -20,6 +20,9 @@ export function StartButton({ cluster, text, settings }: { cluster: string; text
   const { type = "", clients, duration, rate, ...others } = settings;
   const start = async (form: FormData) => {
     const fields = Object.fromEntries([...form].filter(([, value]) => value !== ""));
+    // The monitor would take that for no duration, and run its default number of operations.
+    if (!others.ops && /^[0.]+[a-z]*$/.test(String(fields.duration).trim()))
+      throw new Error("The duration must be longer than 0 s.");
     const run = await change<{ id: string }>("POST", BENCHMARKS, { ...others, ...fields, cluster });
     resources.refresh(BENCHMARKS);
     go(address(cluster, "benchmark", run.id));

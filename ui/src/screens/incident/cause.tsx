@@ -1,6 +1,7 @@
 // The cause with the values that show it, or else what was measured at the same time.
 import { useState } from "react";
 import { Explanation } from "../../components/explanation";
+import { THIS_MONITOR } from "../../data/cluster";
 import { MINUTE, useNow } from "../../data/page";
 import type { IncidentEvidence, IncidentStory } from "../../data/types";
 import { causeLabel } from "../../text/incident";
@@ -67,9 +68,11 @@ export function Cause({ story }: { story: IncidentStory }) {
           </tbody>
         </table>
       )}
-      <button type="button" className="plain" aria-expanded={explaining} onClick={() => setExplaining(!explaining)}>
-        What happened before?
-      </button>
+      {cluster !== THIS_MONITOR && (
+        <button type="button" className="plain" aria-expanded={explaining} onClick={() => setExplaining(!explaining)}>
+          What happened before?
+        </button>
+      )}
       {explaining && <Explanation cluster={cluster} at={headline.since ?? started} now={now} />}
     </div>
   );

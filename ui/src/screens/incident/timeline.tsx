@@ -1,7 +1,7 @@
 // What happened in an incident, and what people wrote about it.
 import { useRef, useState } from "react";
 import { savedName, saveName } from "../../components/acknowledge";
-import { ActionButton, useAction } from "../../components/action";
+import { ActionButton, NOT_BLANK, useAction } from "../../components/action";
 import { ProblemText } from "../../components/block";
 import { Fold } from "../../components/fold";
 import { Moment } from "../../components/moment";
@@ -13,7 +13,7 @@ import { change } from "../../data/client";
 import { resources } from "../../data/page";
 import { useRights } from "../../data/rights";
 import type { IncidentFact, IncidentStory } from "../../data/types";
-import { endText, leftOutOnPaper, toneOfFact } from "../../judge/timeline";
+import { endText, faultOfNote, leftOutOnPaper, toneOfFact } from "../../judge/timeline";
 import { moment, parse, since } from "../../text/time";
 import { count } from "../../text/units";
 
@@ -34,11 +34,14 @@ function NoteForm({ story }: { story: IncidentStory }) {
   const field = useRef<HTMLInputElement>(null);
   const action = useAction(async (form) => {
     const [text, by] = [String(form.get("text") ?? ""), String(form.get("by") ?? "")];
+    const fault = faultOfNote(text);
+    if (fault) throw new Error(fault);
     if (by) saveName(by);
     const path = `/api/v1/incidents/${encodeURIComponent(story.id)}`;
     await change("POST", `${path}/notes`, { text, ...(by ? { by } : {}) }).finally(() => field.current?.focus());
     resources.refresh(path);
-    if (field.current) field.current.value = "";
+    // What was typed meanwhile is the next note.
+    if (field.current?.value.startsWith(text)) field.current.value = field.current.value.slice(text.length);
   });
   if (!may("alert", story.cluster)) return <ReadOnly action="alert" cluster={story.cluster} />;
   // An acknowledgement may have asked for the name since this form was shown.
@@ -53,7 +56,6 @@ function NoteForm({ story }: { story: IncidentStory }) {
         onFocus={(event) => fillName(event.target.form)}
         name="text"
         required
-        maxLength={2000}
         aria-label="Note"
         placeholder="Add a note for the team"
         data-key="n"
@@ -61,7 +63,7 @@ function NoteForm({ story }: { story: IncidentStory }) {
       {!namesAuthor && (
         <input
           name="by"
-          required
+          {...NOT_BLANK}
           defaultValue={savedName()}
           autoComplete="name"
           aria-label="Your name"

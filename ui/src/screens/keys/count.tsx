@@ -1,11 +1,11 @@
 // The count of the keys: its progress, why there is none, and the button that starts one.
-import { useEffect, useState } from "react";
+import { useState } from "react";
 import { ActionButton, useAction } from "../../components/action";
 import { ProblemText } from "../../components/block";
 import { Progress } from "../../components/level";
 import { Prose } from "../../components/prose";
 import { change, query } from "../../data/client";
-import { resources, useNow } from "../../data/page";
+import { resources, useNow, useRefresh } from "../../data/page";
 import { useRights } from "../../data/rights";
 import type { PrefixHistory } from "../../data/types";
 import { countState } from "../../judge/prefixes";
@@ -18,11 +18,7 @@ export function Count({ history }: { history: PrefixHistory }) {
   const { may, why } = useRights();
   const { text, share, isRunning } = countState(history, useNow());
   const [refusal, setRefusal] = useState<{ problem: Error; after: string | null }>();
-  useEffect(() => {
-    if (!isRunning) return;
-    const timer = setInterval(() => resources.refresh(COUNT_PATH), 1000);
-    return () => clearInterval(timer);
-  }, [isRunning]);
+  useRefresh(isRunning ? COUNT_PATH : null);
   const start = useAction(async () => {
     setRefusal(undefined);
     try {

@@ -67,6 +67,7 @@ function Row({ row, use, largest, canOpen, writes, isPart }: RowProps) {
             <Path text={row.name} />
           </code>
         )}
+        {isRemainder && <span className="muted"> other keys</span>}
       </td>
       <td className="bar-cell">
         <svg className="bars" width="100%" height={10} aria-hidden="true">

@@ -1,8 +1,10 @@
 // Planned work before it starts: which members, for how long, whether it is safe now, and what is not sent meanwhile.
 import { type ReactNode, useMemo, useState } from "react";
-import { savedName, saveName } from "../../components/acknowledge";
+import { address } from "../../address";
+import { AuthorField, saveName } from "../../components/acknowledge";
 import { ActionButton, useAction } from "../../components/action";
 import { Loading, ProblemText } from "../../components/block";
+import { Link } from "../../components/link";
 import { Name } from "../../components/name";
 import { Pick } from "../../components/pick";
 import { QuorumBar } from "../../components/quorum_bar";
@@ -10,12 +12,12 @@ import { ReadOnly } from "../../components/read_only";
 import { Sign, toneOf } from "../../components/sign";
 import { usePageTitle } from "../../components/title";
 import { useMembers } from "../../data/cluster";
-import { type NewMaintenance, startMaintenance, useMaintenancePlan } from "../../data/maintenance";
+import { type NewMaintenance, startMaintenance, useMaintenance, useMaintenancePlan } from "../../data/maintenance";
 import { MINUTE, useNow } from "../../data/page";
 import { useRights } from "../../data/rights";
 import type { MaintenancePlan } from "../../data/types";
 import { roleText } from "../../judge/member";
-import { fieldText, fieldTime, since } from "../../text/time";
+import { fieldText, fieldTime, since, span } from "../../text/time";
 import { UNKNOWN } from "../../text/units";
 import { StillSent } from "./parts";
 
@@ -103,11 +105,26 @@ function Members({ cluster, plan, chosen, onChoose }: MembersProps) {
   );
 }
 
+function Overlap({ id }: { id: string }) {
+  const other = useMaintenance(id).data;
+  const now = useNow(MINUTE);
+  if (!other) return null;
+  return (
+    <>
+      Choose other times, or change{" "}
+      <Link href={address(null, "maintenance", id)}>
+        the one by {other.by}, {span(Date.parse(other.starts_at), Date.parse(other.until), now)}
+      </Link>
+      .
+    </>
+  );
+}
+
 function Safety({ plan }: { plan: MaintenancePlan }) {
   return (
     <p className="safety" role="status">
       <Sign tone={toneOf(plan.judgement.tone)} />
-      <b>{plan.judgement.text}</b> {plan.safe.reason}
+      <b>{plan.judgement.text}</b> {plan.overlaps ? <Overlap id={plan.overlaps} /> : plan.safe.reason}
     </p>
   );
 }
@@ -150,13 +167,15 @@ const HOUR = 3_600_000;
 /** `children` are shown above the form. */
 export function ChooseMaintenance({ cluster, children }: { cluster: string; children: ReactNode }) {
   usePageTitle(`Maintenance · ${cluster}`);
-  const rights = useRights();
-  const may = rights.may("alert", cluster);
-  const now = useNow(MINUTE);
+  const may = useRights().may("alert", cluster);
+  const now = useNow();
   const [chosen, setChosen] = useState<ReadonlySet<string>>();
   const [length, setLength] = useState("1h");
   const [start, setStart] = useState("now");
-  const [times, setTimes] = useState({ start: now + HOUR, end: now + 2 * HOUR });
+  const [times, setTimes] = useState(() => {
+    const minute = Math.ceil(now / MINUTE) * MINUTE;
+    return { start: minute + HOUR, end: minute + 2 * HOUR };
+  });
   const isLater = start === "later";
   const begins = isLater ? times.start : now;
   const ends =
@@ -233,16 +252,16 @@ export function ChooseMaintenance({ cluster, children }: { cluster: string; chil
                 Reason
                 <input name="reason" placeholder="etcd 3.6.12 to 3.6.13" />
               </label>
-              {!rights.namesAuthor && (
-                <label>
-                  Your name
-                  <input name="by" required defaultValue={savedName()} autoComplete="name" />
-                </label>
-              )}
+              <AuthorField />
             </div>
             <ProblemText problem={send.problem ?? refusal} />
             <p className="actions">
-              <ActionButton action={send} type="submit" className="first" disabled={!plan || members.length === 0}>
+              <ActionButton
+                action={send}
+                type="submit"
+                className="first"
+                disabled={!plan || Boolean(plan.overlaps) || members.length === 0}
+              >
                 {isLater ? `Schedule maintenance until ${end}` : `Start maintenance until ${end}`}
               </ActionButton>
             </p>

@@ -7,6 +7,7 @@ import { quorumOf } from "../../components/quorum_bar";
 import { usePageTitle } from "../../components/title";
 import { WhatChanged } from "../../components/what_changed";
 import { useStatus } from "../../data/cluster";
+import { isCancelled } from "../../data/maintenance";
 import { MINUTE, useNow } from "../../data/page";
 import type { Maintenance } from "../../data/types";
 import type { Mark } from "../../judge/events";
@@ -84,7 +85,7 @@ export function FinishedMaintenance({ work }: { work: Maintenance }) {
   const status = useStatus(work.cluster).data;
   usePageTitle(`Maintenance on ${work.cluster}`);
   const start = parse(work.starts_at) ?? now;
-  if ((parse(work.ended_at) ?? start) < start) {
+  if (isCancelled(work)) {
     const note = `It was scheduled by ${work.by} for ${span(start, parse(work.until) ?? start, now)}.`;
     return <HeadlineSection headline={work.headline} quorum={quorumOf(status)} note={note} />;
   }

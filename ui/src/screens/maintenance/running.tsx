@@ -34,7 +34,7 @@ function noteOf(work: Maintenance, now: number): string {
   const begins = since(parse(work.starts_at) ?? now, now);
   const who = `Maintenance by ${work.by} ${work.state === "planned" ? "from" : "since"} ${begins}`;
   const why = work.reason ? `: “${work.reason}”` : "";
-  return `${who}${why}. ${work.done} of ${count(work.members.length, "member")} ${work.done === 1 ? "is" : "are"} done.`;
+  return `${who}${why}. ${work.done} of ${count(work.members.length, "member")} ${work.done === 1 || work.members.length === 1 ? "is" : "are"} done.`;
 }
 
 function Time({ work, now }: { work: Maintenance; now: number }) {
@@ -79,10 +79,12 @@ export function RunningMaintenance({ work }: { work: Maintenance }) {
   const now = useNow(10_000);
   const status = useStatus(work.cluster).data;
   const [first, second] = work.steps;
-  usePageTitle(`${wordsOf(work.headline, now).text} · ${work.cluster}`, quorumOf(status), work.headline.tone);
+  // An outage matters more than the progress of the work.
+  const headline = work.state === "running" && status?.headline.tone === "critical" ? status.headline : work.headline;
+  usePageTitle(`${wordsOf(headline, now).text} · ${work.cluster}`, quorumOf(status), headline.tone);
   return (
     <>
-      <HeadlineSection headline={work.headline} quorum={quorumOf(status)} note={noteOf(work, now)} />
+      <HeadlineSection headline={headline} quorum={quorumOf(status)} note={noteOf(work, now)} />
       {first && (
         <div className="next">
           <NextStep advice={{ ...first, runbook: null }} finding={undefined} />

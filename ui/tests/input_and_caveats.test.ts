@@ -1,0 +1,140 @@
+// A page keeps what its user has typed or chosen, shows the caveats of an answer, and has a way back.
+import type { Page } from "playwright-core";
+import { expect, onTestFinished, test } from "vitest";
+import type { IncidentStory, Repairs } from "../src/data/types";
+import type { Run } from "../src/judge/benchmark";
+import { incidentId } from "./fake_incidents.mjs";
+import { changeAnswers, expectUsable, fakePages } from "./fake_pages";
+
+const openTab = fakePages();
+const INCIDENT = `/incidents/${incidentId("ledger")}`;
+
+async function open(path: string, prepare?: (page: Page) => Promise<unknown>): Promise<Page> {
+  const { page } = await openTab(`/ui${path}`, prepare);
+  onTestFinished(() => page.context().close());
+  return page;
+}
+
+test("only a note that begins with “To do:” is a task", async () => {
+  const page = await open(INCIDENT, (page) =>
+    changeAnswers<IncidentStory>(page, `/api/v1${INCIDENT}`, ({ facts, started_at }) => ({
+      ended_at: started_at,
+      facts: ["To download the logs", "To do: order disks"].flatMap((text) =>
+        facts.slice(0, 1).map((fact) => ({ ...fact, kind: "note" as const, by: "ann", text })),
+      ),
+    })),
+  );
+  await page.getByText("Order disks ann").waitFor();
+  expect(await page.getByText(/^Wnload/).count()).toBe(0);
+});
+
+test("the field of a note keeps what is typed while one is saved, and has its own words", async () => {
+  let answer = () => {};
+  const answered = new Promise<void>((resolve) => {
+    answer = resolve;
+  });
+  const page = await open(INCIDENT, (page) =>
+    page.route("**/notes", (route) => answered.then(() => route.fulfill({ json: {} }))),
+  );
+  const field = page.getByLabel("Note");
+  await page.getByLabel("Your name").fill("ann");
+  for (const [text, fault] of [
+    ["  ", "The note is empty."],
+    ["字".repeat(1400), "The note is too long by 67 characters."],
+  ] as const) {
+    await field.fill(text);
+    await field.press("Enter");
+    await page.getByText(fault).waitFor();
+  }
+  await field.fill("first");
+  await field.press("Enter");
+  await field.pressSequentially("second");
+  answer();
+  await expect.poll(() => field.inputValue(), { timeout: 10_000 }).toBe("second");
+});
+
+test("an acknowledgement stays open while the alerts cannot be read", async () => {
+  const page = await open("/c/ledger", (page) =>
+    changeAnswers<{ alerts: object[] }>(page, "/api/v1/alerts", ({ alerts }) => ({
+      alerts: alerts.map((alert) => ({ ...alert, acknowledgement: null })),
+    })),
+  );
+  await page.getByRole("button", { name: "Acknowledge" }).click();
+  await page.getByLabel("Comment").fill("on my way");
+  await page.route(/v1\/alerts\?/, (route) => route.fulfill({ status: 503, json: { detail: "the disk hangs" } }));
+  await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
+  await page.locator(".headline button", { hasText: "Try again" }).waitFor({ state: "attached" });
+  expect(await page.getByLabel("Comment").inputValue()).toBe("on my way");
+});
+
+test("a silence needs a reason, and its form has its real end", async () => {
+  const page = await open("/c/prod-eu/alerts", (page) =>
+    page.route(/dry_run/, (route) => route.fulfill({ json: { alerts: [], warnings: [] } })),
+  );
+  await page.getByRole("button", { name: "New silence" }).click();
+  await page.getByLabel("Reason").fill("  ");
+  expect(await page.locator("[name=comment]:invalid").count()).toBe(1);
+  const isNow = async () => {
+    const end = new Date(Date.now() + 4 * 3_600_000).toTimeString().slice(0, 5);
+    return (await page.locator("#silence-end").innerText()).endsWith(end);
+  };
+  await expect.poll(isNow, { timeout: 10_000 }).toBe(true);
+});
+
+test("a benchmark that its generator limited is not green", async () => {
+  const page = await open("/c/prod-eu/benchmark/5", (page) =>
+    changeAnswers<Run>(page, "/api/v1/performance/benchmark/5", ({ result }) => ({
+      result: result && { ...result, client: { limited: "the load generator was busy 97 % of the time" } },
+    })),
+  );
+  await page.getByRole("heading", { name: "The load generator was the bottleneck" }).waitFor();
+  await page.getByText("busy 97 % of the time").waitFor();
+  await page.getByText("met", { exact: true }).first().waitFor();
+  expect(await page.locator("main :is(h1, .lines) .sign.ok").count()).toBe(0);
+  await expectUsable(page, "limited-benchmark");
+});
+
+test("repairs can be resumed after a rejection", async () => {
+  let isPaused = true;
+  const until = new Date(Date.now() + 3_600_000).toISOString();
+  const pause = { kind: "recover_space" as const, until, reason: "an operator rejected the last repair" };
+  const page = await open("/c/prod-eu/repairs", async (page) => {
+    await changeAnswers<Repairs>(page, "/api/v1/repairs", ({ clusters, repairs }) => ({
+      clusters: clusters.map((each) => ({ ...each, mode: "approve" as const, pauses: isPaused ? [pause] : [] })),
+      repairs: repairs
+        .filter(({ state }) => state === (isPaused ? "rejected" : "proposed"))
+        .map((each) => ({ ...each, cluster: "prod-eu" })),
+    }));
+    await page.route("**/repairs/resume", (route) => {
+      isPaused = route.request().postDataJSON().cluster !== "prod-eu";
+      return route.fulfill({ json: {} });
+    });
+  });
+  await page.getByRole("heading", { name: "Repairs are paused." }).waitFor();
+  await expectUsable(page, "paused-repairs");
+  await page.getByRole("button", { name: "Resume repairs" }).click();
+  await page.getByRole("button", { name: "Resume", exact: true }).click();
+  await page.getByRole("button", { name: "Approve" }).waitFor();
+});
+
+test("Rules stays open when all clusters are chosen", async () => {
+  const page = await open("/c/prod-eu/alerts?tab=rules");
+  await page.getByRole("button", { name: "Choose a cluster" }).click();
+  await page.getByRole("dialog").getByRole("link", { name: "All clusters" }).click();
+  await page.waitForURL("**/ui/alerts?tab=rules");
+});
+
+test("Back to Settings keeps the chosen cluster", async () => {
+  const page = await open("/c/prod-eu/events");
+  await page.getByRole("link", { name: "Settings" }).click();
+  await page.locator(".bar .all").click();
+  await page.waitForURL("**/ui/");
+  await page.goBack();
+  await page.getByRole("heading", { name: "Settings" }).waitFor();
+  expect(await page.getByRole("link", { name: "Events" }).getAttribute("href")).toBe("/ui/c/prod-eu/events");
+});
+
+test("the Overview refuses a time in the future", async () => {
+  const page = await open("/c/prod-eu?at=2100-01-01T00:00:00Z");
+  await page.getByRole("heading", { name: "is in the future." }).waitFor();
+});
