@@ -113,13 +113,14 @@ test("a prefix that had most of the data leaves the headline when its few keys a
 }, 120_000);
 
 test("a key that is not UTF-8 opens, and a row that is a remainder says so", async () => {
-  await etcd("put", { key: btoa("/shop/\xff&"), value: btoa("not a text key") });
+  await etcd("put", { key: btoa("/shop/odd\xff&"), value: btoa("not a text key") });
+  await put("/shop/carts/", 2);
   await countKeys();
   const page = await open("c/prod-eu/keys");
   await page.getByRole("row", { name: "/shop/ other keys" }).waitFor(PATIENT);
   await expectUsable(page, "remainder");
-  await page.getByRole("button", { name: "Show more" }).click();
-  await page.locator(".key-list tbody").last().scrollIntoViewIfNeeded();
+  await page.getByLabel("Prefix").fill("/shop/odd");
+  await page.getByRole("button", { name: "Browse" }).click();
   await page.getByRole("button", { name: "base64:" }).click();
   await page.getByText("not a text key").waitFor();
 });
