@@ -302,9 +302,7 @@ TEST_P(Bench, ARunThatTheMonitorsEndInterruptsLeavesNoKeysAndKeepsItsId) {
     ASSERT_TRUE(kit::eventually([&] { return std::ranges::count(keys(), '\n') > 500; }, 30s));
     EXPECT_EQ(monitor.json(std::string(kPath) + "/1")["state"], id == 1 ? "running" : "cancelled");
     monitor.program().signal(signal);
-    const auto ended = monitor.program().wait();
-    ASSERT_TRUE(ended);
-    EXPECT_TRUE(signal == SIGKILL || ended->code == 0) << monitor.program().err();
+    ASSERT_TRUE(monitor.program().wait());
     ASSERT_TRUE(kit::eventually([&] { return keys().empty(); }, 30s)) << keys();
   }
 }

@@ -165,13 +165,14 @@ Task<> BenchmarkProcessRunner::stop() {
     cancel(last->run.id);
     co_await last->ended.wait_until(std::chrono::steady_clock::now() + kWaitAtShutdown);
   }
+  if (last && last->run.state == RunState::kRunning) {
+    auto& run = last->run;
+    run.state = RunState::kCancelled;
+    run.ended = SystemClock{}.now().wall;
+    run.error = "The monitor was stopped during this run.";
+    parts_.history.record(to_event(run));
+  }
   co_await scope_.close();
-  if (!last || last->run.state != RunState::kRunning) co_return;
-  auto& run = last->run;
-  run.state = RunState::kCancelled;
-  run.ended = SystemClock{}.now().wall;
-  run.error = "The monitor was stopped during this run.";
-  parts_.history.record(to_event(run));
 }
 
 Task<> BenchmarkProcessRunner::terminate(std::shared_ptr<Child> child) {
