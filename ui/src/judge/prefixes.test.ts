@@ -30,6 +30,10 @@ test.each([
   expect(largestText({ rows, bytes: 1000 })).toBe(text);
 });
 
+test("no prefix holds the data of an empty cluster", () => {
+  expect(largestText({ rows: [rowOf("/app/", 0, null)], bytes: 0 })).toBe("");
+});
+
 const progress = { begun_at: "", keys: 420, expected_keys: 1000 };
 test.each<[Partial<PrefixHistory>, string, number | null, boolean]>([
   [{ progress }, "Counting keys: 420 of 1000.", 0.42, true],

@@ -84,6 +84,8 @@ const NOTABLE_SHARE = 0.1;
 
 /** "/registry/events/ holds 49 % of the data." */
 export function largestText({ rows, bytes }: Pick<PrefixUse, "rows" | "bytes">): string {
+  // The history still lists the prefixes whose keys were deleted.
+  if (bytes === 0) return "";
   const [row] = sorted(rows, "size");
   if (!row || row.bytes < bytes * NOTABLE_SHARE) return "No single prefix stands out.";
   const largest = row.parts?.find((part) => 2 * part.bytes > row.bytes) ?? row;

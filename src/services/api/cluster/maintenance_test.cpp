@@ -13,6 +13,7 @@
 namespace etcdmon::api {
 namespace {
 
+using namespace std::chrono_literals;
 using auth::Action;
 using nlohmann::json;
 using test::kNoon;
