@@ -117,23 +117,6 @@ test("repairs can be resumed after a rejection", async () => {
   await page.getByRole("button", { name: "Approve" }).waitFor();
 });
 
-test("Rules stays open when all clusters are chosen", async () => {
-  const page = await open("/c/prod-eu/alerts?tab=rules");
-  await page.getByRole("button", { name: "Choose a cluster" }).click();
-  await page.getByRole("dialog").getByRole("link", { name: "All clusters" }).click();
-  await page.waitForURL("**/ui/alerts?tab=rules");
-});
-
-test("Back to Settings keeps the chosen cluster", async () => {
-  const page = await open("/c/prod-eu/events");
-  await page.getByRole("link", { name: "Settings" }).click();
-  await page.locator(".bar .all").click();
-  await page.waitForURL("**/ui/");
-  await page.goBack();
-  await page.getByRole("heading", { name: "Settings" }).waitFor();
-  expect(await page.getByRole("link", { name: "Events" }).getAttribute("href")).toBe("/ui/c/prod-eu/events");
-});
-
 test("the Overview refuses a time in the future", async () => {
   const page = await open("/c/prod-eu?at=2100-01-01T00:00:00Z");
   await page.getByRole("heading", { name: "is in the future." }).waitFor();

@@ -48,8 +48,12 @@ test("charts show the end of the problem only when all of it is over", () => {
 });
 
 test("notes that begin with to do are tasks", () => {
-  const notes = ["To do: a disk of its own", "Done.", "To download the logs", "To do so, stop it", "to-do: ask ann"].map(
-    (text) => fact("note", { text, by: "ben" }),
-  );
+  const notes = [
+    "To do: a disk of its own",
+    "Done.",
+    "To download the logs",
+    "To do so, stop it",
+    "to-do: ask ann",
+  ].map((text) => fact("note", { text, by: "ben" }));
   expect(tasksOf(notes).map((task) => task.text)).toEqual(["A disk of its own", "Ask ann"]);
 });
