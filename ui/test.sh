@@ -18,7 +18,7 @@ if [ -n "$gate" ]; then
   NO_SCREENSHOTS=1 vitest 300 tests/sessions -t 'after a restart|two ports|a preview|event stream'
   export NO_SCREENSHOTS=1
   vitest 600 tests/gate tests/manual tests/search tests/ended tests/link tests/forms tests/oidc tests/stored_backups \
-    tests/current
+    tests/current tests/input_and_caveats
   exit
 fi
 # In a network namespace of their own, so that links between members can be cut.
