@@ -147,6 +147,17 @@ class ChangeLog(PastCase):
         self.type_commands(f"  {prune['command']} --yes")
         self.assertEqual(self.contents(), before)
 
+    def test_a_newer_backup_does_not_hide_the_open_segment(self) -> None:
+        self.start_capture(directory=str(self.folder / "backups"), changes={"interval": "1h"})
+        self.put({"/orders/1": "paid"})
+        self.delete_prefix("/orders/")
+        self.put({"tick": ""})
+        time.sleep(1)
+        self.compact()
+        subprocess.run([MONITOR, "backup", "now", CONFIG], env=self.environment, cwd=self.folder, check=True, capture_output=True)
+        self.ctl("undelete", "/orders/1", CONFIG, "--yes", says="Restored 1 key")
+        self.assertEqual(self.contents()["/orders/1"], "paid")
+
     def test_wrong_arguments(self) -> None:
         for line, code in (("get /k --at=soon", 128), ("get /k --at=10m --rev=2", 128), ("get /k --at=10m", 1), ("diff --at=10m", 2),
                            ("get /k --at=r999999", 1), ("revert /k", 128), ("revert --to=10m", 128), ("revert /k --to=7", 128),
