@@ -67,6 +67,12 @@ std::optional<StoredEnd> end_of_stored(const ChangeLogReader& log) {
   return end;
 }
 
+// A later backup does not count: it lacks the changes that were compacted before it was taken.
+bool ends_before(const ChangeLogReader& log, std::int64_t revision) {
+  const auto& stretches = log.catalogue().coverage().stretches;
+  return (stretches.empty() ? 0 : stretches.back().last) < revision;
+}
+
 Error not_stored(WallTime time, const StoredEnd& end) {
   return {ErrorCode::kOutOfRange,
           fmt::format("the changes up to {} are not stored. The newest stored state is from {}: "
@@ -186,9 +192,10 @@ std::vector<backup::Timeline> HistoryReader::earlier_timelines() const {
 void HistoryReader::add_saved_files(std::int64_t compact_revision) {
   cluster_->compact_revision = compact_revision;
   // The monitor's files were listed before it was known that they are needed.
-  const auto end = stored_.log ? end_of_stored(*stored_.log) : std::nullopt;
+  const bool is_behind =
+      is_capturing() && stored_.log && ends_before(*stored_.log, compact_revision);
   if (stored_.was_given_up) --problems_;
-  if (stored_.was_given_up || (end && end->revision < compact_revision)) stored_ = {};
+  if (stored_.was_given_up || is_behind) stored_ = {};
   if (!history_.parts.empty()) return;
   SavedHistory saved(monitor_, {options_.saved_directory, cluster_->id.value_or(0),
                                 compact_revision, options_.scope, options_.note});
@@ -235,7 +242,7 @@ Result<const ChangeLogReader*> HistoryReader::change_log() {
     // What etcd has compacted since the last segment is only in the memory of the capture.
     const auto end = listed && stored_.log ? end_of_stored(*stored_.log) : std::nullopt;
     const bool is_live = end && cluster_ && cluster_->compact_revision != kAnyRevision;
-    const bool lacks_changes = is_live && end->revision < cluster_->compact_revision;
+    const bool lacks_changes = is_live && ends_before(*stored_.log, cluster_->compact_revision);
     const bool lacks_times = is_live && end->revision < cluster_->revision &&
                              backup::is_after_log(times_needed_until_, end->time);
     if ((lacks_changes || lacks_times) && monitor_.ask_to_store()) {
