@@ -115,6 +115,14 @@ class Draws(unittest.TestCase):
         self.assertEqual({len(draw.circumstances) for draw in draws}, {2, 3})
         self.assertEqual([Draw.of(str(draw)) for draw in draws], draws)
 
+    def test_known_dead_ends(self):
+        for draw, has_ended, is_known in [("member-lost-disk+login", True, True), ("member-lost-disk+login", False, False),
+                                          ("member-stopped+another-cluster", False, True), ("member-stopped+login", False, False),
+                                          ("keys-deleted-and-compacted+disk-with-snapshots", False, True),
+                                          ("cluster-lost+another-cluster+disk-with-snapshots", False, False)]:
+            with self.subTest(draw, has_ended=has_ended):
+                self.assertEqual(Draw.of(draw).is_known_dead_end(has_ended), is_known)
+
 
 if __name__ == "__main__":
     unittest.main()

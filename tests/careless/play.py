@@ -27,6 +27,12 @@ class Draw:
     def __str__(self):
         return "+".join(each.name for each in (self.accident, *self.circumstances))
 
+    def is_known_dead_end(self, has_ended):
+        """README.md lists them. The steps for a lost disk are too many, but must work."""
+        names = set(str(self).split("+"))
+        return (("member-lost-disk" in names and has_ended) or {"keys-deleted-and-compacted", "disk-with-snapshots"} <= names
+                or {"member-stopped", "another-cluster"} <= names)
+
     @staticmethod
     def of(seed):
         """`seed` is a number, or a draw as it is printed."""

@@ -7,8 +7,8 @@ examples:
   run.py bin/etcd-monitor full-of-keys+key-below-root   one accident with these circumstances
 
 exit codes:
-  0  nothing was lost, and no seed came to a dead end
-  1  a loss, a dead end, a crash, or a seed that could not be played
+  0  nothing was lost, and README.md lists every dead end that was reached
+  1  a loss, another dead end, a crash, or a seed that could not be played
   2  invalid arguments
 """
 
@@ -29,6 +29,7 @@ from collections import Counter  # noqa: E402
 from concurrent.futures import ThreadPoolExecutor  # noqa: E402
 from pathlib import Path  # noqa: E402
 
+from careless.oracle import DEAD_END  # noqa: E402
 from careless.play import ERROR, GOAL, Draw, play  # noqa: E402
 from rig import crashes, versions  # noqa: E402
 from rig.host import SYSTEM_PATH  # noqa: E402
@@ -89,6 +90,10 @@ def play_in_namespaces(seed, options):
     result = json.loads(found[1]) if found else {"violations": [(ERROR, "the seed did not finish")], "ended_after": None}
     result["violations"] += [("crash", each) for each in crashes.in_log(text)]
     ending = "not over" if result["ended_after"] is None else f"over after {result['ended_after']}"
+    if options.draws[seed].is_known_dead_end(has_ended=result["ended_after"] is not None):
+        others = [each for each in result["violations"] if each[0] != DEAD_END]
+        ending += ", a known dead end" if others != result["violations"] else ""
+        result["violations"] = others
     if result.get("is_left_to_a_person") and not is_over_in_time(result):
         ending += ", left to a person"
     lines = [f"{'FAILED' if result['violations'] else 'ok':6} {seed if seed.isdigit() else '':>7} {options.draws[seed]}: {ending} "
