@@ -149,6 +149,9 @@ class ChangeLog(PastCase):
 
     def test_a_newer_backup_does_not_hide_the_open_segment(self) -> None:
         self.start_capture(directory=str(self.folder / "backups"), changes={"interval": "1h"})
+        # The monitor closes a segment after a backup of its own.
+        self.wait("the first segment", lambda: self.segments() and "was created" in self.monitor_log())
+        time.sleep(2)
         self.put({"/orders/1": "paid"})
         self.delete_prefix("/orders/")
         self.put({"tick": ""})
