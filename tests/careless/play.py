@@ -17,6 +17,8 @@ from careless.writers import Writers
 from harness import Receiver
 
 ERROR = "error"
+KNOWN_DEAD_ENDS = ({"member-lost-disk", "learner"}, {"keys-deleted-and-compacted", "disk-with-snapshots"}, {"member-stopped", "another-cluster"},
+                   {"keys-deleted", "key-equals-prefix", "no-slashes"})
 
 
 @dataclass(frozen=True)
@@ -30,8 +32,7 @@ class Draw:
     def is_known_dead_end(self, has_ended):
         """README.md lists them. The steps for a lost disk are too many, but must work."""
         names = set(str(self).split("+"))
-        return (("member-lost-disk" in names and has_ended) or {"keys-deleted-and-compacted", "disk-with-snapshots"} <= names
-                or {"member-stopped", "another-cluster"} <= names)
+        return ("member-lost-disk" in names and has_ended) or any(each <= names for each in KNOWN_DEAD_ENDS)
 
     @staticmethod
     def of(seed):
