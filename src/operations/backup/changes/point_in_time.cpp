@@ -24,7 +24,9 @@ std::string why_not_covered(const Coverage& coverage, const PointInTime& point) 
   if (const auto* const newest = coverage.newest();
       newest && is_after(newest->until, newest->last)) {
     return fmt::format("it ends at {}{}. For that state, use --rev={}", to_rfc3339(newest->until),
-                       coverage.open_gap ? ", because " + coverage.open_gap->why : "",
+                       coverage.open_gap
+                           ? ", because " + coverage.open_gap->why
+                           : ", and a running monitor may not have stored its newest changes yet",
                        newest->last);
   }
   std::string why;
