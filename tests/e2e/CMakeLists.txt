@@ -49,12 +49,12 @@ set_tests_properties(PeerPort PROPERTIES LABELS e2e TIMEOUT 120)
 add_test(NAME LostData COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/lost_data_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(LostData PROPERTIES LABELS e2e TIMEOUT 240)
 
-foreach(part Files Undelete Deletions Dependents ClusterChecks SavedHistory Excerpts Room Interruptions InterruptionsNightly)
+foreach(part Files Undelete Deletions Dependents ClusterChecks SavedHistory Excerpts BusyCluster Room Interruptions InterruptionsNightly)
   add_test(NAME CtlFiles.${part} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ctl_files_test.py $<TARGET_FILE:etcd-monitor> ${part})
   set_tests_properties(CtlFiles.${part} PROPERTIES LABELS e2e TIMEOUT 240)
 endforeach()
 add_test(NAME CtlFiles.AllVersionsNightly COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ctl_files_test.py $<TARGET_FILE:etcd-monitor>
-         --all-versions Files Undelete Deletions Dependents ClusterChecks SavedHistory Excerpts Room)
+         --all-versions Files Undelete Deletions Dependents ClusterChecks SavedHistory Excerpts BusyCluster Room)
 set_tests_properties(CtlFiles.InterruptionsNightly CtlFiles.AllVersionsNightly PROPERTIES LABELS nightly TIMEOUT 900)
 
 foreach(part ChangeLog TypedAgain DamagedLog SecuredLog DoubtfulLog LongLog Revert Period RevertInterruptions Nightly)

@@ -2,6 +2,7 @@
 """ctl_files_test.py ETCD_MONITOR [--all-versions] [TEST...]: `ctl --file`, `ctl history`, `ctl deletions` and `ctl undelete` on real etcd."""
 
 import base64
+import http.client
 import http.server
 import json
 import os
@@ -160,6 +161,10 @@ class CtlCase(unittest.TestCase):
         self.save(str(file))
         return file
 
+    def sent_bytes(self) -> float:
+        with urllib.request.urlopen(f"{self.cluster.urls}/metrics", timeout=20) as page:
+            return float(re.findall(r"(?m)^etcd_network_client_grpc_sent_bytes_total (.*)", page.read().decode())[0])
+
     def saved_files(self) -> List[Path]:
         return sorted(self.snapshots.glob("*"), key=lambda path: path.stat().st_mtime_ns)
 
@@ -212,6 +217,13 @@ class Files(CtlCase):
             lines = map(json.loads, self.ctl("history", "/k", "-w=json", *more, says="has been compacted").splitlines())
             self.assertEqual([(line["revision"], line["change"]) for line in lines], expected)
             self.ctl("history", "/never", *more, code=1, says="no stored versions")
+
+    def test_history_names_the_changed_fields(self) -> None:
+        key = "/registry/deployments/shop/web"
+        for replicas, image in ((1, "a"), (2, "a"), (2, "private")):
+            last = self.put({key: stored("Deployment", "web", replicas=replicas, containers=[{"name": "web", "image": image}])})
+        self.assertEqual(re.findall("changed: (.*)", self.ctl("history", key)), ["spec.replicas", "spec.containers[0].image"])
+        self.assertEqual(json.loads(self.ctl("history", key, f"--from=r{last}", "-w=json"))["changed_fields"], ["spec.containers[0].image"])
 
     def test_diff_tells_what_a_restore_would_lose(self) -> None:
         self.put({"/same": "1", "/changed": "1", "/deleted": "1"})
@@ -381,6 +393,39 @@ class Undelete(CtlCase):
                 self.ctl("undelete", "secret/login", "-n", "shop", "--yes", code=1, says=says)
                 self.assertNotIn(SECRET, self.contents())
 
+    def test_a_success_has_only_the_caveats_that_apply(self) -> None:
+        pod = "/registry/pods/shop/web-1-x"
+        self.put(OTHERS | SHOP | {pod: stored("Pod", "pod", owner="web-1")})
+        for words, accident, has_volume in (("secret/login -n shop", lambda: self.delete(SECRET), False), ("namespace/shop", self.delete_shop, True)):
+            accident()
+            self.assertEqual(pod in self.ctl("undelete", *words.split(), "--dry-run"), has_volume)
+            output = subprocess.check_output(self.command("undelete", *words.split(), "--yes"), env=self.environment, stderr=subprocess.STDOUT, text=True)
+            self.assertRegex(output, r"\ARestored \d+ key")
+            self.assertEqual(("reclaim policy" in output, "Skipped 1 key" in output), (has_volume, has_volume), output)
+            self.assertNotRegex(output, f"{pod}|balancer|Will ")
+
+    def test_a_namespace_that_is_encrypted_itself(self) -> None:
+        account, unwanted = "/registry/serviceaccounts/shop/default", "/registry/configmaps/shop/unwanted"
+        def encrypted(text: str, *keys: str) -> Dict[str, str]:
+            return dict.fromkeys(keys, f"k8s:enc:aescbc:v1:key1:{text}")
+        for has_controller, is_created_later, code in ((True, False, 0), (False, False, 1), (True, True, 1)):
+            with self.subTest(has_controller=has_controller, is_created_later=is_created_later):
+                self.clear()
+                self.put(encrypted("first", "/registry/namespaces/default", NAMESPACE, *[account] * has_controller, SECRET, unwanted))
+                self.put(encrypted("changed", NAMESPACE, SECRET))
+                self.delete(unwanted)
+                before = self.contents()
+                self.put(encrypted("terminating", NAMESPACE))
+                if is_created_later:
+                    self.put(encrypted("so that was no mark", unwanted))
+                self.put(encrypted("terminating", SECRET))
+                self.delete(account, unwanted)
+                self.put(encrypted("with conditions", NAMESPACE))
+                # The alert has this revision.
+                ended = self.delete(SECRET, NAMESPACE)
+                self.ctl("undelete", "namespace/shop", f"--deletion={ended}", "--yes", code=code, says="when its deletion began" * code)
+                self.assertEqual(self.contents(), encrypted("first", "/registry/namespaces/default") if code else before)
+
     def test_names_lost_volumes(self) -> None:
         self.put(OTHERS | SHOP)
         self.delete_shop()
@@ -404,15 +449,22 @@ class Undelete(CtlCase):
                          "role grant-permission app readwrite /app/ --prefix", "put /app/1 one", "snapshot save saved.db", "del /app/1", "auth enable"):
                 ctl(line)
             ctl("history /app/1", "ann:secret", says="deleted")
-            ctl("undelete /app/", "ann:secret", code=1, says="needs the root role")
+            for line in ("deletions", "deletions /other/", "undelete /", "history /other/"):
+                ctl(line, "ann:secret", code=1, says="needs the root role")
+            self.assertIn("Restored 1 key", self.type_commands(ctl("deletions /app/", "ann:secret").rstrip() + " --password=secret")[0])
+            ctl("del /app/1")
             ctl("undelete /app/ --file=saved.db", "ann:secret", says="Restored 1 key")
             ctl("del /app/1")
             ctl("undelete /app/", says="Restored 1 key")
             ctl("put /app/1 wrong")
-            ctl("history /app/", "ann:secret", code=1, says="needs the root role")
             [command] = json.loads(ctl("history /app/ -w=json").splitlines()[0])["commands"]
             self.type_commands(f"  {command} --yes --password=secret")
             ctl("get /app/1", says="one")
+            for line in ("put /app/ann/k good", "put /app/ann/k wrong"):
+                ctl(line)
+            [command] = json.loads(ctl("history /app/ann/ -w=json", "ann:secret").splitlines()[0])["commands"]
+            self.type_commands(f"  {command} --yes --password=secret")
+            ctl("get /app/ann/k", says="good")
             ctl("del /app/1")
             (self.folder / "tls.yaml").write_text(json.dumps({"clusters": [
                 {"endpoints": [cluster.urls], "tls": {"ca_file": str(tls["ca"])}, "user": "root", "password": "secret"}]}))
@@ -471,6 +523,13 @@ class Deletions(CtlCase):
                     before = len(self.contents())
                     self.undo(each)
                     self.assertEqual(len(self.contents()) - before, each["keys"] - each["recreated_keys"])
+
+    def test_of_one_namespace(self) -> None:
+        self.put(OTHERS | SHOP)
+        self.delete(SECRET, "/registry/secrets/default/token", WIDGET)
+        self.assertEqual([each["resources"] for each in self.listed("-n", "shop")], [{"secrets": 1, "widgets.example.com": 1}])
+        self.assertEqual(self.listed("-n", "shop"), self.listed("namespace/shop"))
+        self.ctl("deletions", "-n", "", code=128)
 
     def test_a_long_list_keeps_the_important_deletions(self) -> None:
         small = {f"/{number}/key": "" for number in range(22)}
@@ -731,8 +790,8 @@ class Dependents(CtlCase):
             self.delete(slices + "old")
             output = run.stdout.read()
         self.assertEqual((run.returncode, self.saved_files()), (0, []), output)
-        self.assertRegex(output, r"Restored 10 keys\. The cluster is at revision \d+\.\n\Z")
-        self.assertNotIn("run the command again", output)
+        self.assertRegex(output, r"\ARestored 10 keys\. The cluster is at revision \d+\.\n")
+        self.assertNotRegex(output, "run the command again|Not restored|Did not write|endpointslices")
 
 
 class ClusterChecks(CtlCase):
@@ -1003,10 +1062,6 @@ class SavedHistory(CtlCase):
 
 
 class Excerpts(CtlCase):
-    def sent_bytes(self) -> float:
-        with urllib.request.urlopen(f"{self.cluster.urls}/metrics", timeout=20) as page:
-            return float(re.findall(r"(?m)^etcd_network_client_grpc_sent_bytes_total (.*)", page.read().decode())[0])
-
     def test_an_undo_does_not_read_other_keys(self) -> None:
         self.put(OTHERS | SHOP | {f"/app/{number}": "" for number in range(40)})
         self.put({f"/registry/configmaps/other/{number}": "x" * 100_000 for number in range(40)})
@@ -1037,6 +1092,83 @@ class Excerpts(CtlCase):
                           for more in ([], [file]))
             self.assertEqual(live, read, line)
             self.assertGreater(len(live), 1, line)
+
+
+class BusyCluster(CtlCase):
+    """An undo skips the revisions before the accident, and must restore the same as from a snapshot."""
+
+    flags = ["--unsafe-no-fsync"]
+
+    def write_others(self, count: int = 1100) -> None:
+        connection = http.client.HTTPConnection(self.cluster.urls.removeprefix("http://"))
+        for _ in range(count):
+            connection.request("POST", "/v3/kv/put", json.dumps({"key": encoded("tick"), "value": encoded("x" * 1000)}))
+            connection.getresponse().read()
+        connection.close()
+
+    def compare_with_snapshot(self, *words: str) -> float:
+        """Returns how many bytes etcd has sent for the plan."""
+        sent = self.sent_bytes()
+        plan = self.ctl("undelete", *words, "--dry-run")
+        sent = self.sent_bytes() - sent
+        self.save()
+        deletions = json.loads(self.ctl("deletions", *words, "-w=json", "--file=saved.db"))["deletions"]
+        self.assertTrue(deletions)
+        expected = [line for each in deletions for line in self.ctl("undelete", *words, f"--deletion={each['first_revision']}", "--dry-run",
+                                                                    "--file=saved.db").splitlines() if "from revision" in line]
+        self.assertCountEqual([line for line in plan.splitlines() if "from revision" in line], expected, words)
+        return sent
+
+    def test_plain_keys(self) -> None:
+        self.put({f"/{folder}/{name}": "first" for folder in "abcd" for name in ("old", "k1", "k2")})
+        self.compact()
+        early = self.delete("/b/old")
+        self.put({"/b/instead": "", "/d/k1": "second"})
+        self.put({"/d/k1": "third"})
+        self.write_others()
+        self.put({"/a/k1": "last", "/c/brief": "first"})
+        self.delete("/c/brief")
+        self.put({"/c/brief": "last"})
+        self.delete("/a/k1", "/a/k2", "/b/k1", "/c/brief", "/d/k1")
+        self.write_others(100)
+        for prefix, skips in (("/a/", True), ("/b/", False), ("/d/", True)):
+            self.compare_with_snapshot(prefix)
+            for words, expected in ((["undelete", "--dry-run"], skips), (["deletions"], skips), (["deletions", "--from=r1"], False)):
+                self.assertEqual("Not searched" in self.ctl(*words, prefix), expected, (words, prefix))
+        self.ctl("undelete", "/c/", "--yes")
+        self.assertEqual(self.contents()["/c/brief"], "last")
+        shutil.rmtree(self.snapshots)
+        for prefix in ("/a/", "/d/"):
+            self.ctl("deletions", prefix)
+        self.call("kv/compaction", revision=early)
+        done = subprocess.run(self.command("deletions", "/d/", "--from=r1"), env=self.environment, capture_output=True, text=True, check=True)
+        self.assertNotIn("is not used", done.stderr, "the saved file lacks the skipped version")
+        self.compact()
+        self.ctl("undelete", "/a/", says="From the file that was saved")
+        self.assertEqual([self.contents()[key] for key in ("/a/k1", "/a/k2")], ["last", "first"])
+
+    def test_objects(self) -> None:
+        slow, release = "/registry/configmaps/default/slow", "/registry/secrets/default/sh.helm.release.v1.web.v1"
+        record = '{"kind": "Secret", "metadata": {"uid": "1", "labels": {"status": "%s"}}}'
+        of_release, deployment = "/registry/configmaps/default/of-release", "/registry/deployments/shop/web"
+        self.put(OTHERS | SHOP | {slow: stored("ConfigMap", "slow"), release: record % "deployed", of_release: stored("ConfigMap", "map", size=1)})
+        self.write_others()
+        self.put({slow: stored("ConfigMap", "slow", terminating=True)})
+        self.write_others(60)
+        self.delete(slow, deployment, "/registry/replicasets/shop/web-1")
+        for name in ("configmap/slow -n default", "deploy/web -n shop", deployment):
+            self.assertLess(self.compare_with_snapshot(*name.split()), 500_000, name)
+        self.ctl("undelete", deployment, "--dry-run", says="The selected objects owned others")
+        self.put({release: record % "uninstalling", of_release: stored("ConfigMap", "map", size=2)})
+        self.put({NAMESPACE: stored("Namespace", "ns", terminating=True), WIDGET: stored("Widget", "widget", state="shutting down")})
+        self.write_others(60)
+        before = {key: SHOP[key] for key in self.contents() if key in SHOP}
+        self.delete(of_release, release, *(key for key in before if key != DEFINITION))
+        self.compare_with_snapshot(of_release)
+        sent = self.sent_bytes()
+        self.ctl("undelete", "namespace/shop", "--yes")
+        self.assertLess(self.sent_bytes() - sent, 500_000)
+        self.assertEqual({key: value for key, value in self.contents().items() if key in SHOP}, before)
 
 
 class Room(CtlCase):

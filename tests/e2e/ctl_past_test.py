@@ -376,6 +376,21 @@ class DoubtfulLog(PastCase):
         done = self.run_ctl("get", "/untouched", "--at=0s", CONFIG)
         self.assertEqual((done.returncode, "Waiting" in done.stderr), (0, False), done)
 
+    def test_a_revision_that_is_compacted_and_not_stored_yet(self) -> None:
+        self.start_capture(directory=str(self.folder / "backups"), changes={"interval": "1h"})
+        self.put({"/k": "stored"})
+        self.assertEqual(self.value_at("0s", "/k"), "stored")
+        shutil.copytree(self.folder / "backups", self.folder / "copy")
+        good = self.put({"/k": "good"})
+        self.put({"/k": "bad"})
+        time.sleep(1)
+        self.compact()
+        elsewhere = json.loads(self.config.read_text())
+        elsewhere["storage"]["directory"], elsewhere["backup"]["directory"] = str(self.folder / "another host"), str(self.folder / "copy")
+        (self.folder / "elsewhere.yaml").write_text(json.dumps(elsewhere))
+        self.ctl("get", "/k", f"--at=r{good}", "--config=elsewhere.yaml", code=1, says="run the command again in 1 h")
+        self.assertEqual(self.value_at(f"r{good}", "/k"), "good")
+
 
 class LongLog(PastCase):
     def test_a_search_stops_when_it_has_an_answer(self) -> None:

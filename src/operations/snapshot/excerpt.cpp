@@ -15,6 +15,7 @@ constexpr std::string_view kMinIndexItem = "excerptMinRaftIndex";
 constexpr std::string_view kMaxIndexItem = "excerptMaxRaftIndex";
 constexpr std::string_view kRangeKeyItem = "excerptRangeKey";
 constexpr std::string_view kRangeEndItem = "excerptRangeEnd";
+constexpr std::string_view kSkippedItem = "excerptSkippedUntil";
 
 }  // namespace
 
@@ -38,7 +39,8 @@ Result<std::string> write_excerpt(std::vector<KeyEntry> entries, const ExcerptFa
       {kMinIndexItem, stored_revision(facts.min_raft_index)},
       {kMaxIndexItem, stored_revision(facts.max_raft_index)},
       {kRangeKeyItem, facts.whole_range.key},
-      {kRangeEndItem, facts.whole_range.end}};
+      {kRangeEndItem, facts.whole_range.end},
+      {kSkippedItem, stored_revision(facts.skipped_until)}};
   for (const auto& [key, value] : meta)
     if (const auto added = writer.add(key, value); !added) return added.error();
   if (const auto ended = writer.end_bucket("meta"); !ended) return ended.error();
@@ -54,6 +56,7 @@ std::optional<ExcerptFacts> excerpt_facts_of(const KeyLog& log) {
     if (item.key == kMaxIndexItem) facts.max_raft_index = main_revision(item.value);
     if (item.key == kRangeKeyItem) facts.whole_range.key = item.value;
     if (item.key == kRangeEndItem) facts.whole_range.end = item.value;
+    if (item.key == kSkippedItem) facts.skipped_until = main_revision(item.value);
     return Result<void>();
   });
   return done && is_excerpt ? std::optional(facts) : std::nullopt;

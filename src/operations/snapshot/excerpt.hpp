@@ -19,6 +19,8 @@ struct ExcerptFacts {
   std::int64_t max_raft_index = 0;
   /// In this range, a key that the excerpt lacks did not exist. An empty key: there is none.
   etcd::KeyRange whole_range{};
+  /// Versions that were replaced or deleted up to this revision may be missing; 0: none are.
+  std::int64_t skipped_until = 0;
 };
 
 /// `entries`: in any order; duplicates are dropped. Returns what BoltWriter::finish() returns.

@@ -173,9 +173,9 @@ struct OpenArchive final : backup::HistoryFiles {
         archive(backup::Archive::open(job, {.attempts = attempts}).value()),
         reader(archive) {}
 
-  Result<std::vector<backup::BackupRecord>> list_backups(recovery::Need need) {
+  Result<std::vector<backup::BackupRecord>> list_backups(recovery::Listing listing) {
     constexpr std::chrono::seconds kPatience{5};
-    if (need == recovery::Need::kOptional) job.restart_timeout(kPatience);
+    if (listing == recovery::Listing::kOptional) job.restart_timeout(kPatience);
     auto backups = interruptibly([this] { return archive.list_backups(); });
     const bool is_late = !backups && !job.check();
     job.restart_timeout();
@@ -277,7 +277,7 @@ class ConfiguredMonitor final : public recovery::MonitorData {
     return map_for_ctl(lookup_, name);
   }
 
-  Result<std::optional<recovery::StoredFiles>> list(recovery::Need need) const override {
+  Result<std::optional<recovery::StoredFiles>> list(recovery::Listing listing) const override {
     const auto loaded = app::load_settings(lookup_.load);
     const auto& settings = loaded.settings.backup;
     // ./config.yaml may belong to another program. An invalid --config was reported before.
@@ -287,9 +287,9 @@ class ConfiguredMonitor final : public recovery::MonitorData {
     if (clusters.size() != 1)
       return Error{ErrorCode::kInvalidArgument, "choose a cluster with --cluster"};
     auto& open = archive_.emplace(job_for_ctl(loaded.settings, clusters[0]),
-                                  need == recovery::Need::kOptional ? 2 : 5);
+                                  listing == recovery::Listing::kOptional ? 2 : 5);
     recovery::StoredFiles files{.cluster = open.job.options().identity};
-    ETCDMON_TRY(files.backups, open.list_backups(need));
+    ETCDMON_TRY(files.backups, open.list_backups(listing));
     ETCDMON_TRY(files.segments, interruptibly([&open] { return open.archive.list_segments(); }));
     if (!files.segments.empty()) {
       const auto scratch = scratch_for_ctl(open.archive);

@@ -308,10 +308,11 @@ constexpr std::string_view kGetDetails =
     "  get --at=03:12 foo --config monitor.yaml";
 constexpr std::string_view kHistoryDetails =
     "For a prefix, a namespace or a definition, lists bursts of changes, newest first, each with\n"
-    "the command that undoes it. This needs the root role. Searches back hour\n"
-    "by hour until it finds a burst, or as far as --from says.\n\n"
-    "For one key, lists its versions, oldest first. `get` and `decode` print a whole version with\n"
-    "--rev or --at, and so does -w json, in base64.\n\n"
+    "the command that undoes it. Searches back hour by hour until it finds a burst, or as far as\n"
+    "--from says.\n\n"
+    "For one key, lists its versions, oldest first, with the changed fields of an object. `get` "
+    "and\n"
+    "`decode` print a whole version with --rev or --at, and so does -w json, in base64.\n\n"
     "Changes that etcd has compacted come from saved values and, with --config, from the\n"
     "monitor's files, also if the cluster is down. Encrypted ones need AGE_KEY_FILE.\n"
     "Exit code 1: nothing was found, or the list may be incomplete.\n\n"
@@ -330,7 +331,7 @@ constexpr std::string_view kDeletionsDetails =
     "deletionTimestamp. Keys with a lease and pods with an owner are not listed.\n"
     "In the change log, it stops at a backup once it has found deletions and gone back an hour;\n"
     "with -w json or --from it goes on. Exit code 1: the list may be incomplete.\n\n"
-    "  deletions\n  deletions /app/ -w json\n  deletions namespace/shop --config monitor.yaml\n"
+    "  deletions\n  deletions /app/ -w json\n  deletions -n shop --config monitor.yaml\n"
     "  deletions crd/widgets.example.com --file backup.db";
 constexpr std::string_view kUndeleteDetails =
     "Prints what it can and cannot restore, and asks for confirmation. Never overwrites a key.\n"

@@ -38,6 +38,7 @@ class FlagValues {
   /// Sets a flag; for a list, appends to it. The error message describes the wrong value, without
   /// the name of the flag.
   Result<void> set(const Flag& flag, std::string value);
+  void unset(std::string_view name) { values_.erase(std::string(name)); }
   /// Whether the user set the flag, even to its default value.
   bool is_set(std::string_view name) const { return values_.contains(std::string(name)); }
 

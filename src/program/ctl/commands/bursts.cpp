@@ -34,19 +34,19 @@ std::string burst_json(const recovery::Burst& burst, const std::vector<std::stri
 }
 
 // Empty also if the cluster cannot be read, or the end of the timeline: its bursts say why.
-Result<std::vector<std::string>> find_removed(const Request& request,
+Result<std::vector<std::string>> find_removed(CommandContext& context, const Request& request,
                                               const recovery::KeyTarget& target,
                                               const backup::Timeline& timeline,
                                               const recovery::HistoryReader& present) {
   if (request.file) return std::vector<std::string>();
   auto options = reader_options(request);
   options.note = [](std::string_view) {};
-  recovery::HistoryReader earlier(*request.monitor, std::move(options));
-  auto read = earlier.use_timeline(timeline.until);
-  if (read) read = earlier.add_end_of_timeline();
+  options.timeline = timeline.until;
+  recovery::HistoryReader earlier(*request.monitor, context, std::move(options));
+  const auto read = earlier.read_files({.kind = recovery::Need::Kind::kPresent});
   if (!read && read.error().code == ErrorCode::kCancelled) return read.error();
   if (!read) return std::vector<std::string>();
-  return recovery::find_removed_keys(earlier.history(), present.history(), target);
+  return recovery::find_removed_keys(**read, *present.history(), target);
 }
 
 // Prints the bursts of the reader's timeline, and what it leaves out. `removed`: by the restore
@@ -56,7 +56,7 @@ Result<recovery::BurstSearchEnd> print_bursts(const Request& request,
                                               recovery::HistoryReader& reader, Printer& printer,
                                               const std::vector<std::string>& removed = {}) {
   const auto& target = question.target;
-  const auto& commands = reader.history().commands;
+  const auto commands = reader.history()->commands;
   const auto* const timeline = reader.timeline();
   bool needs_heading = timeline != nullptr;
   const auto print_heading = [&] {
@@ -88,7 +88,7 @@ Result<recovery::BurstSearchEnd> print_bursts(const Request& request,
   for (const auto& line : recovery::describe_routine(end.routine)) Terminal::note(line);
   for (const auto& [first, last] : end.gaps)
     Terminal::note(fmt::format("The changes in the revisions {} to {} are unknown.", first, last));
-  if (!end.gaps.empty())
+  if (!end.gaps.empty() || reader.inventory().unstored())
     for (const auto& line : reader.describe_coverage()) Terminal::note(line);
   return end;
 }
@@ -99,12 +99,12 @@ void note_extent(const Request& request, const recovery::HistoryReader& reader,
   if (!end.has_older) {
     const bool may_have_log = !request.file && request.monitor->flags().empty() &&
                               !reader.has_stored_files() &&
-                              reader.history().newest().compact_revision() > 0;
+                              reader.history()->newest().compact_revision() > 0;
     further = may_have_log ? "Older changes are compacted; --config reads the monitor's change log."
                            : "The history begins there.";
   }
   const auto revision =
-      end.revision != 0 ? end.revision : reader.history().newest().compact_revision() + 1;
+      end.revision != 0 ? end.revision : reader.history()->newest().compact_revision() + 1;
   Terminal::note(fmt::format("Searched back to revision {}{}{}. {}", revision,
                              is_before_restore ? " of the history before a restore" : "",
                              end.time ? ", " + exact_time(*end.time) : "", further));
@@ -132,10 +132,12 @@ Exit list_bursts(CommandContext& context, const Request& request, const HistoryQ
   bool is_before_restore = false;
   for (const auto& timeline : timelines_in(question.period, reader)) {
     if (!end || !printer.flush() || (end->has_older && bursts > 0 && !question.period.from)) break;
-    const auto removed = find_removed(request, question.target, timeline, reader);
+    const auto removed = find_removed(context, request, question.target, timeline, reader);
     if (!removed) return reading_failed(context, removed.error());
-    recovery::HistoryReader earlier(*request.monitor, reader_options(request, reader));
-    const auto used = earlier.use_timeline(timeline.until);
+    auto options = reader_options(request, reader);
+    options.timeline = timeline.until;
+    recovery::HistoryReader earlier(*request.monitor, context, std::move(options));
+    const auto used = earlier.read_files({.kind = recovery::Need::Kind::kCoverage});
     end = used ? print_bursts(request, question, earlier, printer, *removed) : used.error();
     bursts += (end ? end->bursts : 0) + (removed->empty() ? 0 : 1);
     has_failed = has_failed || earlier.has_failed();
@@ -145,7 +147,7 @@ Exit list_bursts(CommandContext& context, const Request& request, const HistoryQ
   if (!end) return reading_failed(context, end.error());
   for (const auto& note : question.target.notes) Terminal::note(note);
   note_extent(request, reader, *end, is_before_restore);
-  if (request.file && !request.flags.is_set("file")) {
+  if (reader.is_cluster_down()) {
     return {ExitCode::kError,
             "the list has only what the monitor has stored, because the cluster cannot be read"};
   }

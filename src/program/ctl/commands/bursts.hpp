@@ -11,8 +11,7 @@ struct HistoryQuestion {
   recovery::Period period{};
 };
 
-/// Prints each hour as soon as it is read. `reader`: its history has begun. `request.file` without
-/// --file means that the cluster is down.
+/// Prints each hour as soon as it is read. `reader`: it has read the present, or a file.
 Exit list_bursts(CommandContext& context, const Request& request, const HistoryQuestion& question,
                  recovery::HistoryReader& reader, Printer& printer);
 

@@ -40,16 +40,39 @@ std::string deletions_json(const recovery::KeyHistory& history,
   return out;
 }
 
-}  // namespace
+void note_compaction(const Request& request, const recovery::HistoryReader& reader) {
+  const auto compacted = reader.history()->newest().compact_revision();
+  if (compacted == 0) return;
+  const bool has_config = reader.has_stored_files() || !request.monitor->flags().empty();
+  Terminal::note(fmt::format(
+      "The history before revision {} has been compacted.{}", compacted,
+      request.file ? ""
+                   : fmt::format(" Earlier deletions are listed only if a saved file, a backup or "
+                                 "the change log{} has them.",
+                                 has_config ? "" : " (--config)")));
+}
 
-Task<Exit> run_deletions(CommandContext& context, const Request& request, Printer& printer) {
-  if (request.arguments.size() > (has_object_names(request.flags) ? 2U : 1U))
-    co_return bad_arguments("deletions takes at most one key, prefix or object");
-  recovery::HistoryReader reader(*request.monitor, reader_options(request));
-  const auto& history = reader.history();
-  bool is_down = false;
-  const auto search = co_await find_deletions(context, request, reader, &is_down);
+// `deletions -n shop` lists the same as `deletions namespace/shop`.
+Parsed<Request> with_namespace_as_argument(Request request) {
+  const auto& old = request.flags;
+  if (!request.arguments.empty() || !old.is_set("namespace") || old.is_set("all-namespaces"))
+    return request;
+  if (old.text("namespace").empty()) return misuse("-n needs the name of a namespace");
+  request.arguments = {"namespace/" + old.text("namespace")};
+  request.separator.reset();
+  request.flags.unset("namespace");
+  return request;
+}
+
+Task<Exit> list_deletions(CommandContext& context, const Request& request, Printer& printer) {
+  auto options = reader_options(request);
+  if (auto wrong = apply_history_flag(request.flags, options)) co_return *std::move(wrong);
+  recovery::HistoryReader reader(*request.monitor, context, std::move(options));
+  const auto search = co_await find_deletions(context, "deletions", request, reader);
   if (!search) co_return search.error();
+  const auto held = reader.history();
+  const auto& history = *held;
+  const bool is_down = reader.is_cluster_down();
   const auto& deleted = search->deleted;
   auto notes = recovery::notes_on_gaps(deleted, 0);
   notes.insert(notes.end(), search->target.notes.begin(), search->target.notes.end());
@@ -65,16 +88,7 @@ Task<Exit> run_deletions(CommandContext& context, const Request& request, Printe
     notes.insert(notes.end(), coverage.begin(), coverage.end());
     printer.line(deletions_json(history, *search, notes));
   } else {
-    if (const auto compacted = history.newest().compact_revision(); compacted > 0 && !is_down) {
-      Terminal::note(fmt::format(
-          "The history before revision {} has been compacted.{}", compacted,
-          request.file ? ""
-                       : fmt::format(" Earlier deletions are listed only if a saved file, a "
-                                     "backup or the change log{} has them.",
-                                     reader.has_stored_files() || !request.monitor->flags().empty()
-                                         ? ""
-                                         : " (--config)")));
-    }
+    if (!is_down) note_compaction(request, reader);
     for (const auto& line : coverage) Terminal::note(line);
     std::vector<const recovery::Deletion*> all;
     for (const auto& each : deleted.deletions) all.push_back(&each);
@@ -103,6 +117,16 @@ Task<Exit> run_deletions(CommandContext& context, const Request& request, Printe
   const bool needs_files = history.newest().compact_revision() > 0;
   if (needs_files ? reader.is_complete() : !reader.has_failed()) co_return Exit{};
   co_return Exit{ExitCode::kError, kIncompleteList};
+}
+
+}  // namespace
+
+Task<Exit> run_deletions(CommandContext& context, const Request& request, Printer& printer) {
+  if (request.arguments.size() > (has_object_names(request.flags) ? 2U : 1U))
+    co_return bad_arguments("deletions takes at most one key, prefix or object");
+  const auto named = with_namespace_as_argument(request);
+  if (!named) co_return named.error();
+  co_return co_await list_deletions(context, *named, printer);
 }
 
 }  // namespace etcdmon::ctl

@@ -6,8 +6,10 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "async/timeout.hpp"
+#include "base/printable_text.hpp"
 #include "base/shell_word.hpp"
 #include "base/units.hpp"
 #include "ctl/commands/bursts.hpp"
@@ -24,6 +26,7 @@
 #include "recovery/undo/burst_text.hpp"
 #include "recovery/undo/kept_values.hpp"
 #include "recovery/undo/undelete_plan.hpp"
+#include "recovery/undo/value_difference.hpp"
 #include "snapshot/kubernetes.hpp"
 #include "wire/rpc.pb.h"
 #include "wire/watch.pb.h"
@@ -32,8 +35,10 @@ namespace etcdmon::ctl {
 
 namespace {
 
+using NeedKind = recovery::Need::Kind;
+
 constexpr std::size_t kShownValueBytes = 60;
-constexpr std::int64_t kComparedKeys = 100;
+constexpr std::size_t kShownFields = 5;
 // Before 3.4.25 and 3.5.8, etcd reports progress at once, even if past events are still to come. It
 // sends those every 100 ms.
 constexpr std::chrono::seconds kProgressInterval{1};
@@ -52,7 +57,14 @@ std::string summary_of_value(const wire::KeyValue& kv) {
          (value.size() > kShownValueBytes ? "..." : "");
 }
 
-/// Prints one line for each change.
+std::string list_of_fields(std::span<const std::string> fields) {
+  const auto shown = fields.first(std::min(fields.size(), kShownFields));
+  const auto more = fields.size() - shown.size();
+  return printable_line(fmt::format("{}{}", fmt::join(shown, ", "),
+                                    more == 0 ? "" : fmt::format(" and {} more", more)));
+}
+
+/// Prints one line for each change, and another one with the changed fields of an object.
 class HistoryLines {
  public:
   HistoryLines(Printer& printer, bool as_json, recovery::HistoryReader& reader,
@@ -84,7 +96,7 @@ class HistoryLines {
   std::string command_for_old_value() const {
     if (!exists_ || previous_.kv.create_revision() != last_.kv.create_revision()) return {};
     return recovery::command_to_read(
-        reader_.history().commands, previous_.source,
+        reader_.history()->commands, previous_.source,
         {previous_.kv.key(), previous_.kv.value(), previous_.kv.mod_revision()});
   }
 
@@ -92,7 +104,7 @@ class HistoryLines {
   std::string command_for_last_value() const {
     const auto& last = last_.kv.version() > 0 ? last_ : previous_;
     if (last.kv.version() == 0) return {};
-    return recovery::command_to_read(reader_.history().commands, last.source,
+    return recovery::command_to_read(reader_.history()->commands, last.source,
                                      {last.kv.key(), last.kv.value(), last.kv.mod_revision()});
   }
 
@@ -104,9 +116,13 @@ class HistoryLines {
                                                         : "updated";
     const auto size = kv.value().size();
     if (timed_ && !reader_.times().is_logged(revision_))
-      timed_ = reader_.add_times({&revision_, 1});
+      timed_ = reader_.read_times({&revision_, 1});
     auto time = reader_.times().of(revision_);
-    if (!period_.overlaps({revision_, revision_}, time)) return;
+    if (!period_.overlaps({revision_, revision_}, time)) {
+      unprinted_ = std::move(kv);
+      return;
+    }
+    const auto fields = fields_changed_by(kv);
     if (!as_json_ && !has_printed()) {
       if (!heading_.empty()) printer_.line(heading_);
       row("REVISION", "CHANGE", "VERSION", "SIZE", "VALUE");
@@ -121,11 +137,13 @@ class HistoryLines {
     if (time) latest_time_ = time->latest;
     const auto when = time ? "  at " + recovery::time_text(*time) : std::string();
     if (!printer_.shows_secrets()) etcd::redact(kv);
-    if (as_json_) return print_json(kv, change, size, time);
+    if (as_json_) return print_json(kv, change, size, time, fields);
     if (is_deletion) return printer_.line(fmt::format("{:>10}  {}{}", revision_, change, when));
     const auto lease = static_cast<std::uint64_t>(kv.lease());
     row(fmt::to_string(revision_), change, fmt::to_string(kv.version()), human_bytes(size),
         summary_of_value(kv) + (lease == 0 ? "" : fmt::format(", lease {:x}", lease)) + when);
+    if (!fields.empty())
+      printer_.line(fmt::format("{:>12}changed: {}", "", list_of_fields(fields)));
   }
 
  private:
@@ -134,6 +152,15 @@ class HistoryLines {
     recovery::ValueSource source{};
   };
 
+  // Empty unless the version just before `kv` is known.
+  std::vector<std::string> fields_changed_by(const wire::KeyValue& kv) const {
+    const auto& old = unprinted_.mod_revision() > last_.kv.mod_revision() ? unprinted_ : last_.kv;
+    if (old.create_revision() != kv.create_revision() || old.version() + 1 != kv.version() ||
+        !recovery::read_object(kv.value()))
+      return {};
+    return recovery::changed_fields(old.value(), kv.value());
+  }
+
   void row(std::string_view revision, std::string_view change, std::string_view version,
            std::string_view size, std::string_view value) {
     printer_.line(
@@ -141,7 +168,8 @@ class HistoryLines {
   }
 
   void print_json(const wire::KeyValue& kv, std::string_view change, std::size_t size,
-                  const std::optional<recovery::ChangeTime>& time) {
+                  const std::optional<recovery::ChangeTime>& time,
+                  const std::vector<std::string>& fields) {
     std::string line;
     GoJsonWriter json(line);
     json.open('{').field("revision", revision_).field("change", change);
@@ -149,6 +177,7 @@ class HistoryLines {
       json.field("version", kv.version()).field("size_bytes", size).some("lease", kv.lease());
       json.key("value").bytes(kv.value());
     }
+    if (!fields.empty()) json.list("changed_fields", fields);
     write_time_fields(json, time);
     if (const auto* const timeline = reader_.timeline())
       json.field("history", recovery::history_argument(*timeline));
@@ -165,6 +194,7 @@ class HistoryLines {
   Result<void> timed_;
   Version previous_;
   Version last_;
+  wire::KeyValue unprinted_;  ///< the last version outside the period
   std::int64_t revision_ = 0;
   WallTime latest_time_;
   bool exists_ = false;
@@ -195,26 +225,14 @@ Result<void> print_stored_history(const recovery::KeyHistory& history, const std
   return done;
 }
 
-// Adds the change log, and the backups that may have versions from before `end` that it lacks.
-Result<void> read_stored_history(recovery::HistoryReader& reader, const recovery::KeyTarget& target,
-                                 const recovery::Period& period, std::int64_t end) {
-  ETCDMON_TRY(const auto revisions, recovery::revisions_around(reader, period));
+// The versions before `end`.
+recovery::Need need_for_versions(const recovery::KeyTarget& target, const recovery::Period& period,
+                                 std::int64_t end = recovery::kAllRevisions.last) {
   // If no key is known, the word may still turn out to be a prefix.
-  const auto range = target.is_found ? etcd::KeyRange::one(target.word) : target.keys().range;
-  auto done = reader.add_changes({{revisions.first, end}, recovery::NeededChanges::kAll, range});
-  if (!done) return done;
-  ETCDMON_TRY(const auto backups, reader.unread_backups());
-  for (const auto& backup : backups) {
-    if (backup.compact_revision >= end || backup.revision < revisions.first ||
-        reader.history().contains(backup.compact_revision, std::min(backup.revision, end)))
-      continue;
-    ETCDMON_TRY(const bool is_read, reader.add_backup(backup));
-    if (is_read) continue;
-    Terminal::note(fmt::format("The backup {} and older ones were not searched. --file reads them.",
-                               backup.name));
-    break;
-  }
-  return {};
+  return {.kind = NeedKind::kVersions,
+          .keys = target.is_found ? etcd::KeyRange::one(target.word) : target.keys().range,
+          .revisions = {0, end},
+          .since = period.from};
 }
 
 Task<> keep_requesting_progress(std::weak_ptr<etcd::Watch> weak) {
@@ -250,26 +268,16 @@ Task<Result<void>> print_past_events(CommandContext& context, etcd::Watch& watch
   co_return Result<void>{};
 }
 
-// The reader needs some keys to tell which files belong to the cluster's history.
-Task<Result<void>> sample_cluster(CommandContext& context, recovery::HistoryReader& reader,
-                                  const wire::RangeResponse& own) {
-  etcd::Kv kv(context.cluster());
-  etcd::GetOptions first{.range = etcd::KeyRange::all(), .limit = kComparedKeys, .keys_only = true};
-  const auto sample = co_await kv.get(std::move(first), context.deadline());
-  if (!sample && sample.error().code != ErrorCode::kPermissionDenied) co_return sample.error();
-  // The user may be allowed to read only this key.
-  reader.use_sample(sample ? *sample : own);
-  co_return Result<void>{};
-}
-
 // Prints the changes up to the compaction. `oldest`: the key at that revision.
 Result<void> print_compacted_history(recovery::HistoryReader& reader,
                                      const recovery::KeyTarget& target,
                                      const wire::RangeResponse& oldest, std::int64_t compacted,
                                      HistoryLines& lines) {
   const auto end = oldest.kvs().empty() ? compacted + 1 : oldest.kvs(0).mod_revision();
-  auto done = read_stored_history(reader, target, lines.period(), end);
-  if (done) done = print_stored_history(reader.history(), target.word, end, true, lines);
+  auto need = need_for_versions(target, lines.period(), end);
+  need.compact_revision = compacted;
+  ETCDMON_TRY(const auto history, reader.read_files(need));
+  auto done = print_stored_history(*history, target.word, end, true, lines);
   if (lines.exists() && oldest.kvs().empty()) {
     lines.set_deleted();
     Terminal::note(fmt::format("The key was deleted at an unknown revision between {} and {}.",
@@ -301,8 +309,9 @@ Task<Result<std::int64_t>> print_live_history(CommandContext& context,
   etcd::GetOptions options{.range = etcd::KeyRange::one(target.word)};
   const auto now = co_await kv.get(options, context.deadline());
   if (!now) co_return now.error();
-  const auto sampled = co_await sample_cluster(context, reader, *now);
-  if (!sampled) co_return sampled.error();
+  recovery::Need coverage{.kind = NeedKind::kCoverage, .keys = options.range};
+  const auto listed = co_await reader.read(std::move(coverage));
+  if (!listed) co_return listed.error();
   if (const auto earlier = print_earlier(); !earlier) co_return earlier.error();
   std::int64_t compacted = 0;
   // Only a watch reveals the compacted revision: it is cancelled if it begins before that.
@@ -316,7 +325,6 @@ Task<Result<std::int64_t>> print_live_history(CommandContext& context,
     options.revision = compacted = watch->compact_revision();
     const auto oldest = co_await kv.get(options, context.deadline());
     if (!oldest) co_return oldest.error();
-    reader.add_saved_files(compacted);
     const auto saved = print_compacted_history(reader, target, *oldest, compacted, lines);
     if (!saved) co_return saved.error();
   }
@@ -332,32 +340,13 @@ Task<Result<std::int64_t>> print_key_history(CommandContext& context, const Requ
   if (!request.file)
     co_return co_await print_live_history(context, reader, target, lines, print_earlier);
   if (const auto earlier = print_earlier(); !earlier) co_return earlier.error();
-  const bool is_stored = !request.flags.is_set("file");
-  constexpr auto kEnd = recovery::kAllRevisions.last;
-  auto done =
-      is_stored ? read_stored_history(reader, target, lines.period(), kEnd) : Result<void>();
-  if (done) done = print_stored_history(reader.history(), key, kEnd, is_stored, lines);
+  const bool is_stored = reader.is_cluster_down();
+  const auto history = reader.read_files(need_for_versions(target, lines.period()));
+  if (!history) co_return history.error();
+  const auto done =
+      print_stored_history(**history, key, recovery::kAllRevisions.last, is_stored, lines);
   if (!done) co_return done.error();
   co_return is_stored ? 0 : request.file->log.compact_revision();
-}
-
-// If the cluster is down, sets `request.file` to its newest backup, in which names are looked up.
-Task<Result<void>> choose_history_source(CommandContext& context, Request& request,
-                                         recovery::HistoryReader& reader) {
-  if (request.file) {
-    reader.use_file(request.file);
-    co_return Result<void>{};
-  }
-  etcd::Kv kv(context.cluster());
-  etcd::GetOptions any{.range = etcd::KeyRange::one("/"), .count_only = true};
-  const auto now = co_await kv.get(std::move(any), context.deadline());
-  if (now || !recovery::is_cluster_down(now.error())) co_return Result<void>{};
-  const auto newest = reader.use_newest_backup();
-  if (!newest) co_return newest.error();
-  if (!*newest) co_return now.error();
-  Terminal::note("Warning: the cluster cannot be read: " + now.error().message);
-  request.file = *newest;
-  co_return Result<void>{};
 }
 
 Exit finish_history(const Request& request, const recovery::HistoryReader& reader,
@@ -377,10 +366,10 @@ Exit finish_history(const Request& request, const recovery::HistoryReader& reade
                    earlier.command);
   if (const auto command = lines.command_for_old_value(); !command.empty())
     Terminal::note("This command prints the previous value:\n  " + command);
-  if (request.file && !request.flags.is_set("file")) {
+  if (reader.is_cluster_down()) {
     return {ExitCode::kError,
             fmt::format("the list ends at revision {}, because the cluster cannot be read",
-                        reader.history().newest().revision())};
+                        reader.history()->newest().revision())};
   }
   if (reader.has_failed() || earlier.has_failed) return {ExitCode::kError, kIncompleteList};
   if (lines.has_printed() || earlier.are_printed) return {};
@@ -398,32 +387,33 @@ bool has_keys_with(const recovery::KeyHistory& history, const std::string& prefi
 }
 
 // The oldest timeline first, as in the list of one timeline.
-Result<EarlierVersions> print_earlier_versions(const Request& request,
+Result<EarlierVersions> print_earlier_versions(CommandContext& context, const Request& request,
                                                const HistoryQuestion& question,
-                                               recovery::HistoryReader& present, Printer& printer) {
-  if (const auto listed = present.change_log(); !listed) return listed.error();
+                                               const recovery::HistoryReader& present,
+                                               Printer& printer) {
   auto timelines = timelines_in(question.period, present);
   std::ranges::reverse(timelines);
   const auto& target = question.target;
   constexpr auto kEnd = recovery::kAllRevisions.last;
   EarlierVersions found;
   for (const auto& timeline : timelines) {
-    recovery::HistoryReader reader(*request.monitor, reader_options(request));
+    auto options = reader_options(request);
+    options.timeline = timeline.until;
+    recovery::HistoryReader reader(*request.monitor, context, std::move(options));
     HistoryLines lines(printer, request.flags.text("write-out") == "json", reader, question.period);
     lines.set_heading(fmt::format("In {}:", recovery::title_of(timeline)));
-    auto done = reader.use_timeline(timeline.until);
-    if (done) done = read_stored_history(reader, target, question.period, kEnd);
-    if (done) done = print_stored_history(reader.history(), target.word, kEnd, false, lines);
+    ETCDMON_TRY(const auto history, reader.read_files(need_for_versions(target, question.period)));
+    auto done = print_stored_history(*history, target.word, kEnd, false, lines);
     if (done) done = lines.timed();
     if (!done) return done.error();
     found.are_printed = found.are_printed || lines.has_printed();
-    found.has_longer_keys = found.has_longer_keys || has_keys_with(reader.history(), target.word);
+    found.has_longer_keys = found.has_longer_keys || has_keys_with(*history, target.word);
     found.has_failed = found.has_failed || reader.has_failed();
     if (auto command = lines.command_for_last_value(); !command.empty())
       found.command = std::move(command);
     if (lines.exists()) {
       found.undelete = recovery::undelete_removed_command(
-          reader.history().commands,
+          reader.history()->commands,
           {.word = target.word, .match = recovery::KeyTarget::Match::kKey});
     }
   }
@@ -438,7 +428,7 @@ Task<std::optional<Exit>> list_versions(CommandContext& context, const Request& 
   HistoryLines lines(printer, request.flags.text("write-out") == "json", reader, question.period);
   EarlierVersions earlier;
   const PrintEarlier print_earlier = [&]() -> Result<void> {
-    ETCDMON_TRY(earlier, print_earlier_versions(request, question, reader, printer));
+    ETCDMON_TRY(earlier, print_earlier_versions(context, request, question, reader, printer));
     if (earlier.are_printed) lines.set_heading("In the present history:");
     return {};
   };
@@ -449,7 +439,7 @@ Task<std::optional<Exit>> list_versions(CommandContext& context, const Request& 
   if (!lines.timed()) co_return reading_failed(context, lines.timed().error());
   if (lines.revision() == 0 && !earlier.are_printed &&
       target.match == recovery::KeyTarget::Match::kPrefix &&
-      (target.is_found || earlier.has_longer_keys || has_keys_with(reader.history(), target.word)))
+      (target.is_found || earlier.has_longer_keys || has_keys_with(*reader.history(), target.word)))
     co_return std::nullopt;
   for (const auto& note : target.notes) Terminal::note(note);
   if (earlier.are_printed && lines.revision() == 0)
@@ -498,33 +488,31 @@ Task<Exit> run_history(CommandContext& context, const Request& request, Printer&
   const auto period = parse_period_flags(request.flags);
   if (!period) co_return period.error();
   // The versions of one key need only the permission to read it.
-  recovery::HistoryReader reader(*request.monitor, reader_options(request));
+  recovery::HistoryReader reader(*request.monitor, context, reader_options(request));
+  recovery::Need need{.kind = NeedKind::kLiveNames};
+  auto read = co_await reader.read(need);
+  if (!read) co_return reading_failed(context, read.error());
   auto resolved = request;
-  const auto chosen = co_await choose_history_source(context, resolved, reader);
-  if (!chosen) co_return reading_failed(context, chosen.error());
-  auto places = KeyPlaces::of(reader.history());
+  if (reader.is_cluster_down()) resolved.file = (*read)->parts.back().file;
+  auto places = KeyPlaces::of(**read);
   places.has_cluster = !resolved.file;
   auto target = co_await find_target(context, "history", resolved, std::move(places));
   if (!target) co_return target.error();
   if (wants_object_only(request, *target))
     co_return co_await list_object(context, request, printer);
   // The cluster's own history also has the keys that were just deleted.
-  recovery::HistoryReader with_cluster(*request.monitor, reader_options(request));
-  Result<void> read;
+  recovery::HistoryReader with_cluster(*request.monitor, context, reader_options(request));
   if (!resolved.file && !is_certain_key(*target)) {
-    read = co_await with_cluster.use_cluster(context);
-    if (read) {
-      with_cluster.add_saved_files({.snapshots = true, .deleted_values = true});
-      target =
-          co_await find_target(context, "history", resolved, KeyPlaces::of(with_cluster.history()));
-    }
+    need.kind = NeedKind::kPastNames;
+    read = co_await with_cluster.read(need);
+    if (read) target = co_await find_target(context, "history", resolved, KeyPlaces::of(**read));
     if (!target) co_return target.error();
   }
   if (wants_object_only(request, *target))
     co_return co_await list_object(context, request, printer);
   const HistoryQuestion question{*std::move(target), *period};
   auto& source = resolved.file ? reader : with_cluster;
-  if (may_be_key(request, question.target, source.history())) {
+  if (may_be_key(request, question.target, *source.history())) {
     const auto exit = co_await list_versions(context, resolved, question, reader, printer);
     if (exit) co_return *exit;
   }

@@ -107,14 +107,6 @@ Parsed<backup::PointInTime> parse_end_flag(const FlagValues& flags, std::optiona
   return point;
 }
 
-Task<Result<void>> begin_history(CommandContext& context, const Request& request,
-                                 recovery::HistoryReader& reader) {
-  if (reader.timeline() != nullptr) co_return reader.add_end_of_timeline();
-  if (!request.file) co_return co_await reader.use_cluster(context);
-  reader.use_file(request.file);
-  co_return Result<void>{};
-}
-
 // Some releases of etcd tell only root the status or the member list, but /metrics needs no login.
 Task<Result<etcd::ClusterState>> read_database_sizes(CommandContext& context) {
   auto state = co_await etcd::read_cluster_state(context);
@@ -140,6 +132,7 @@ Task<Result<etcd::ClusterState>> read_database_sizes(CommandContext& context) {
 recovery::HistoryReader::Options reader_options(const Request& request) {
   const auto& flags = request.flags;
   recovery::HistoryReader::Options options{
+      .file = flags.is_set("file") ? request.file : nullptr,
       .saved_directory = flags.is_set("snapshot-dir")
                              ? std::filesystem::path(flags.text("snapshot-dir"))
                              : state_folder(),
@@ -166,7 +159,7 @@ recovery::HistoryReader::Options reader_options(const Request& request) {
 recovery::HistoryReader::Options reader_options(const Request& request,
                                                 const recovery::HistoryReader& present) {
   auto options = reader_options(request);
-  options.commands.cluster_flag = present.history().commands.cluster_flag;
+  options.commands.cluster_flag = present.history()->commands.cluster_flag;
   return options;
 }
 
@@ -181,15 +174,15 @@ Parsed<backup::PointInTime> parse_point_flag(const FlagValues& flags, std::strin
   return *point;
 }
 
-std::optional<Exit> apply_history_flag(CommandContext& context, const FlagValues& flags,
-                                       recovery::HistoryReader& reader) {
+std::optional<Exit> apply_history_flag(const FlagValues& flags,
+                                       recovery::HistoryReader::Options& options) {
   if (!flags.is_set("history")) return std::nullopt;
   if (flags.is_set("file"))
     return bad_arguments("--history and --file cannot be set at the same time, choose one");
   const auto time = parse_moment(flags.text("history"), now_for_flags());
   if (!time) return bad_arguments("--history: " + time.error().message);
-  const auto used = reader.use_timeline(*time);
-  return used ? std::nullopt : std::optional(reading_failed(context, used.error()));
+  options.timeline = *time;
+  return std::nullopt;
 }
 
 Parsed<recovery::Period> parse_period_flags(const FlagValues& flags) {
@@ -214,9 +207,9 @@ Task<Parsed<recovery::PastState>> read_state(CommandContext& context, std::strin
                                              recovery::HistoryReader& reader,
                                              backup::PointInTime point) {
   recovery::KeysInQuestion keys = [&] {
-    return find_keys_in_question(context, command, request, reader.history());
+    return find_keys_in_question(context, command, request, *reader.history());
   };
-  auto state = co_await reader.state_at(context, point, std::move(keys));
+  auto state = co_await reader.state_at(point, std::move(keys));
   if (!state) co_return tl::unexpected(reading_failed(context, state.error()));
   auto named = *state->file;
   named.name = point.time ? fmt::format("the state of {}", exact_time(*point.time))
@@ -245,53 +238,40 @@ Task<std::optional<Exit>> apply_at_flag(CommandContext& context, std::string com
     // It also takes a resource without -n and -A.
     if (!options.scope.word.starts_with('/')) options.scope = {};
   }
-  recovery::HistoryReader reader(*request.monitor, std::move(options));
-  if (auto wrong = apply_history_flag(context, request.flags, reader)) co_return wrong;
+  if (auto wrong = apply_history_flag(request.flags, options)) co_return wrong;
+  recovery::HistoryReader reader(*request.monitor, context, std::move(options));
   auto state = co_await read_state(context, std::move(command), request, reader, *point);
   if (!state) co_return state.error();
   request.file = std::move(state->file);
   co_return std::nullopt;
 }
 
-Task<Parsed<recovery::FoundDeletions>> find_deletions(CommandContext& context,
+Task<Parsed<recovery::FoundDeletions>> find_deletions(CommandContext& context, std::string command,
                                                       const Request& request,
-                                                      recovery::HistoryReader& reader,
-                                                      bool* is_down) {
-  using Purpose = recovery::DeletionQuestion::Purpose;
+                                                      recovery::HistoryReader& reader) {
+  using Purpose = recovery::DeletionNeed::Purpose;
   const auto& flags = request.flags;
-  const std::string command = is_down != nullptr ? "deletions" : "undelete";
   if (request.file && flags.is_set("snapshot-dir"))
     co_return misuse("--snapshot-dir has no effect with --file");
   if (const auto format = flags.text("write-out"); format != "simple" && format != "json")
     co_return bad_feature(command + " supports the output formats simple and json");
   const auto period = parse_period_flags(flags);
   if (!period) co_return tl::unexpected(period.error());
-  if (auto wrong = apply_history_flag(context, flags, reader)) co_return tl::unexpected(*wrong);
-  auto begun = co_await begin_history(context, request, reader);
-  if (!begun && is_down != nullptr && !flags.is_set("history") &&
-      recovery::is_cluster_down(begun.error())) {
-    const auto stored = reader.use_newest_backup();
-    if (!stored) co_return tl::unexpected(reading_failed(context, stored.error()));
-    *is_down = *stored != nullptr;
-    if (*is_down) Terminal::note("Warning: the cluster cannot be read: " + begun.error().message);
-    if (*is_down) begun = {};
-  }
-  if (!begun && recovery::is_history_failure(begun.error()))
-    begun.error().message += "; --file uses a backup or a saved file instead";
-  if (!begun) co_return tl::unexpected(reading_failed(context, begun.error()));
-  recovery::DeletionQuestion question{.since = period->from};
+  recovery::DeletionNeed question{.since = period->from};
   // Scripts have always got the whole list.
   if (!period->from && flags.text("write-out") != "json") question.purpose = Purpose::kRecent;
-  if (is_down == nullptr) {
+  if (command == "undelete") {
     question = {.purpose = flags.on("yes") ? Purpose::kUndo : Purpose::kChoose,
                 .revision = flags.number("rev"),
                 .deletion = flags.number("deletion")};
   }
   std::optional<Exit> wrong;
-  question.resolve = [&] {
-    return resolve_in_history(context, command, request, reader.history(), wrong);
+  recovery::ResolveTarget resolve = [&](const recovery::KeyHistory& history) {
+    return resolve_in_history(context, command, request, history, wrong);
   };
-  auto found = co_await recovery::search_deletions(reader, std::move(question), &Terminal::note);
+  auto found = co_await recovery::search_deletions(reader, std::move(question), std::move(resolve));
+  if (!found && recovery::is_history_failure(found.error()))
+    found.error().message += "; --file uses a backup or a saved file instead";
   if (found && flags.is_set("rev")) {
     co_await recovery::keep_deleted_values(reader, found->target);
   } else if (found) {

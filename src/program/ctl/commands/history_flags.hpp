@@ -29,9 +29,9 @@ Exit reading_failed(CommandContext& context, const Error& error);
 Parsed<recovery::Period> parse_period_flags(const FlagValues& flags);
 /// Of a flag that names one moment.
 Parsed<backup::PointInTime> parse_point_flag(const FlagValues& flags, std::string_view name);
-/// Begins the reader's history with the timeline that --history names.
-std::optional<Exit> apply_history_flag(CommandContext& context, const FlagValues& flags,
-                                       recovery::HistoryReader& reader);
+/// Selects the timeline that --history names.
+std::optional<Exit> apply_history_flag(const FlagValues& flags,
+                                       recovery::HistoryReader::Options& options);
 /// Says on standard error which revision the state has, and where it comes from. `request` names
 /// the keys that matter.
 Task<Parsed<recovery::PastState>> read_state(CommandContext& context, std::string command,
@@ -42,12 +42,11 @@ Task<Parsed<recovery::PastState>> read_state(CommandContext& context, std::strin
 Task<std::optional<Exit>> apply_at_flag(CommandContext& context, std::string command,
                                         Request& request);
 
-/// For `undelete` and `deletions`. It saves the deleted values that only the cluster has. If the
-/// cluster is down, a list is made from the monitor's files alone; `is_down` is then set.
-Task<Parsed<recovery::FoundDeletions>> find_deletions(CommandContext& context,
+/// `command`: "undelete" or "deletions". It saves the deleted values that only the cluster has. If
+/// the cluster is down, a list is made from the monitor's files alone.
+Task<Parsed<recovery::FoundDeletions>> find_deletions(CommandContext& context, std::string command,
                                                       const Request& request,
-                                                      recovery::HistoryReader& reader,
-                                                      bool* is_down = nullptr);
+                                                      recovery::HistoryReader& reader);
 
 /// The danger, and then the error, of a command that writes what HistoryReader::doubts() is about.
 inline constexpr const char* kUnprovenValues =

@@ -13,7 +13,6 @@
 #include "ctl/commands/history_flags.hpp"
 #include "ctl/commands/object_names.hpp"
 #include "ctl/text/go_json_writer.hpp"
-#include "os/temporary_file.hpp"
 #include "recovery/undo/burst_text.hpp"
 #include "recovery/undo/guarded_writes.hpp"
 #include "recovery/undo/kept_values.hpp"
@@ -137,16 +136,20 @@ Task<Parsed<recovery::PastState>> read_certain_state(CommandContext& context,
 Task<Parsed<EarlierStates>> read_earlier_states(CommandContext& context, const Request& request,
                                                 recovery::HistoryReader& present,
                                                 recovery::Period period) {
-  recovery::HistoryReader earlier(*request.monitor, reader_options(request));
-  if (auto wrong = apply_history_flag(context, request.flags, earlier))
-    co_return tl::unexpected(*wrong);
+  auto options = reader_options(request);
+  if (auto wrong = apply_history_flag(request.flags, options)) co_return tl::unexpected(*wrong);
+  recovery::HistoryReader earlier(*request.monitor, context, std::move(options));
+  if (earlier.options().timeline) {
+    const auto listed = earlier.read_files({.kind = recovery::Need::Kind::kCoverage});
+    if (!listed) co_return tl::unexpected(reading_failed(context, listed.error()));
+  }
   const auto* const timeline = earlier.timeline();
   auto& reader = timeline != nullptr ? earlier : present;
   if (!period.to) {
     period.to = {.revision = timeline != nullptr ? timeline->last_revision
-                                                 : present.history().newest().revision()};
+                                                 : present.history()->newest().revision()};
   }
-  EarlierStates states{.period = period, .history_flag = reader.history().commands.history_flag};
+  EarlierStates states{.period = period, .history_flag = reader.history()->commands.history_flag};
   auto then = co_await read_certain_state(context, request, reader, states.start());
   if (!then) co_return tl::unexpected(then.error());
   states.then = *std::move(then);
@@ -206,11 +209,11 @@ Result<void> plan_with_later_writes(recovery::HistoryReader& reader,
 
 Result<Reversion> plan_reversion(const FlagValues& flags, recovery::HistoryReader& reader,
                                  const EarlierStates& states, recovery::KeyTarget target) {
-  const auto& history = reader.history();
-  auto commands = history.commands;
+  const auto history = reader.history();
+  auto commands = history->commands;
   commands.history_flag = states.history_flag;
   const recovery::RevertStates logs{
-      states.then.file->log, states.end ? &states.end->file->log : nullptr, history.newest()};
+      states.then.file->log, states.end ? &states.end->file->log : nullptr, history->newest()};
   recovery::RevertOptions options{.revision = logs.then.revision(),
                                   .deletes_newer = flags.on("delete-newer"),
                                   .history_flag = states.history_flag_of_start(),
@@ -246,14 +249,15 @@ Result<Reversion> plan_reversion(const FlagValues& flags, recovery::HistoryReade
 }
 
 // People type the times that they remember, and those are rarely exact. A revision is meant.
-Result<void> note_cut_burst(const Request& request, recovery::HistoryReader& present,
-                            const EarlierStates& states, bool is_end, Reversion& reversion) {
+Result<void> note_cut_burst(CommandContext& context, const Request& request,
+                            recovery::HistoryReader& present, const EarlierStates& states,
+                            bool is_end, Reversion& reversion) {
   const auto time = (is_end ? *states.period.to : states.start()).time;
   if (!time) return {};
   const auto& state = is_end ? *states.end : states.then;
-  recovery::HistoryReader earlier(*request.monitor, reader_options(request));
-  if (auto used = state.is_before_restore ? earlier.use_timeline(*time) : Result<void>(); !used)
-    return used;
+  auto options = reader_options(request);
+  options.timeline = time;
+  recovery::HistoryReader earlier(*request.monitor, context, std::move(options));
   auto& reader = state.is_before_restore ? earlier : present;
   ETCDMON_TRY(const auto burst,
               recovery::find_burst_across(reader, reversion.target, state.file->log.revision()));
@@ -263,7 +267,7 @@ Result<void> note_cut_burst(const Request& request, recovery::HistoryReader& pre
   const auto revision = is_end ? burst->last : is_from ? burst->first : burst->first - 1;
   reversion.notes.push_back(recovery::describe_cut(
       *burst, flag,
-      fmt::format("{}=r{}{}", flag, revision, reader.history().commands.history_flag)));
+      fmt::format("{}=r{}{}", flag, revision, reader.history()->commands.history_flag)));
   return {};
 }
 
@@ -289,21 +293,6 @@ std::optional<Exit> check_match(const Request& request, const recovery::KeyHisto
       text += ". With --delete-newer, a prefix needs a trailing slash or --prefix";
   }
   return Exit{ExitCode::kError, std::move(text)};
-}
-
-Result<void> save_patches(const recovery::RevertPlan& plan) {
-  for (const auto& object : plan.objects) {
-    for (const auto& [path, text] : object.files) {
-      if (const auto made = recovery::make_saved_directory(path.parent_path()); !made)
-        return with_context(made.error(), "cannot save a patch without --snapshot-dir");
-      if (const auto error = os::write_atomically(path, text)) {
-        return Error{ErrorCode::kUnavailable,
-                     fmt::format("cannot write {}: {}; --snapshot-dir selects another directory",
-                                 path.string(), error.message())};
-      }
-    }
-  }
-  return {};
 }
 
 std::vector<std::string> describe_objects(const recovery::RevertPlan& plan, std::size_t max_objects,
@@ -450,7 +439,8 @@ Task<> save_before_writing(recovery::HistoryReader& reader, const Reversion& rev
 // Sets the command that undoes the writes, and keeps only the values that it needs.
 Task<Result<void>> prepare_undo(recovery::HistoryReader& reader, Reversion& reversion,
                                 const recovery::WrittenKeys& written) {
-  const auto& history = reader.history();
+  const auto held = reader.history();
+  const auto& history = *held;
   const auto record = recovery::RevertRecord::of(written.confirmed, history.newest());
   if (!record) co_return record.error();
   if (!record->writes.empty())
@@ -474,7 +464,6 @@ Task<Result<void>> prepare_undo(recovery::HistoryReader& reader, Reversion& reve
 Task<Exit> apply_reversion(CommandContext& context, const Request& request,
                            recovery::HistoryReader& reader, Reversion& reversion,
                            Printer& printer) {
-  const auto& history = reader.history();
   const auto& writes = reversion.plan.writes;
   const bool is_dry_run = request.flags.on("dry-run");
   const auto checked = co_await check_room(context, writes);
@@ -483,11 +472,12 @@ Task<Exit> apply_reversion(CommandContext& context, const Request& request,
   notes.insert(notes.end(), checked->room.unknown.begin(), checked->room.unknown.end());
   if (const auto& shortage = checked->room.shortage; !shortage.empty()) {
     co_await save_before_writing(reader, reversion);
-    const auto& saved = history.newest();
+    const auto history = reader.history();
+    const auto& saved = history->newest();
     const bool may_compact =
-        !history.saved.has_failed && saved.revision() > saved.compact_revision();
+        !history->saved.has_failed && saved.revision() > saved.compact_revision();
     notes.push_back(fmt::format("Nothing can be written yet: {}.", shortage));
-    for (auto& line : recovery::steps_to_make_room(checked->state, checked->room, history.commands,
+    for (auto& line : recovery::steps_to_make_room(checked->state, checked->room, history->commands,
                                                    may_compact ? saved.revision() : 0))
       notes.push_back(std::move(line));
     if (!is_dry_run) {
@@ -524,25 +514,27 @@ Task<Exit> undo_revert(CommandContext& context, const Request& request, Printer&
   if (!id)
     co_return bad_arguments(
         fmt::format("--undo: {} is not a value that revert has printed", go_quoted(text)));
-  recovery::HistoryReader reader(*request.monitor, reader_options(request));
-  const auto read = co_await reader.use_cluster(context);
+  recovery::HistoryReader reader(*request.monitor, context, reader_options(request));
+  recovery::Need need{.kind = recovery::Need::Kind::kRevert,
+                      .revisions = {id->first(), id->last()},
+                      .revert_id = id->checksum};
+  const auto read = co_await reader.read(std::move(need));
   if (!read) co_return reading_failed(context, read.error());
-  const auto file = recovery::open_revert_record(reader, *id);
-  if (!file) co_return reading_failed(context, file.error());
-  const auto& history = reader.history();
+  const auto& history = **read;
+  const auto file = reader.revert_record();
   auto places = KeyPlaces::of(history);
-  if (*file) places.files.push_back(*file);
+  if (file) places.files.push_back(file);
   auto target = co_await find_target(context, "revert", request, std::move(places));
   if (!target) co_return target.error();
   auto record =
-      *file ? recovery::RevertRecord::find(*id, recovery::KeyHistory::of(*file), target->keys())
-            : recovery::RevertRecord::find(*id, history, target->keys());
+      file ? recovery::RevertRecord::find(*id, recovery::KeyHistory::of(file), target->keys())
+           : recovery::RevertRecord::find(*id, history, target->keys());
   if (!record) co_return failed(record.error());
   if (!*record) {
-    const bool is_compacted = !*file && id->first() <= history.newest().compact_revision();
+    const bool is_compacted = !file && id->first() <= history.newest().compact_revision();
     const auto reason =
         is_compacted ? "etcd has compacted that revert, and no saved file has it: " +
-                           reader.advice_for_older()
+                           reader.advice_for_older(id->last())
                      : fmt::format(
                            "the history of {} does not have that revert. Run the command as it was "
                            "printed; it does not work after a restore",
@@ -578,21 +570,24 @@ Task<Exit> run_revert(CommandContext& context, const Request& request, Printer& 
   auto options = reader_options(request);
   // Autoscalers and the encryption keys in use decide what can be reverted.
   options.scope.needs_all_objects = true;
-  recovery::HistoryReader reader(*request.monitor, std::move(options));
-  const auto read = co_await reader.use_cluster(context);
+  recovery::HistoryReader reader(*request.monitor, context, std::move(options));
+  recovery::Need present{.kind = recovery::Need::Kind::kPresent};
+  const auto read = co_await reader.read(std::move(present));
   if (!read) co_return reading_failed(context, read.error());
   const auto states = co_await read_earlier_states(context, request, reader, *period);
   if (!states) co_return states.error();
-  auto target = co_await find_reverted_keys(context, request, reader.history(), *states);
+  const auto history = reader.history();
+  auto target = co_await find_reverted_keys(context, request, *history, *states);
   if (!target) co_return target.error();
   auto reversion = plan_reversion(request.flags, reader, *states, *std::move(target));
   if (!reversion) co_return reading_failed(context, reversion.error());
-  if (auto none = check_match(request, reader.history(), *reversion)) co_return *std::move(none);
-  auto compared = note_cut_burst(request, reader, *states, false, *reversion);
+  if (auto none = check_match(request, *reader.history(), *reversion)) co_return *std::move(none);
+  auto compared = note_cut_burst(context, request, reader, *states, false, *reversion);
   if (compared && states->end)
-    compared = note_cut_burst(request, reader, *states, true, *reversion);
+    compared = note_cut_burst(context, request, reader, *states, true, *reversion);
   if (!compared) co_return reading_failed(context, compared.error());
-  if (const auto files = save_patches(reversion->plan); !files) co_return failed(files.error());
+  if (const auto files = recovery::save_patches(reversion->plan); !files)
+    co_return failed(files.error());
   co_return co_await apply_reversion(context, request, reader, *reversion, printer);
 }
 

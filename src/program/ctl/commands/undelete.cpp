@@ -3,7 +3,6 @@
 #include <charconv>
 #include <cstdio>
 #include <filesystem>
-#include <limits>
 #include <map>
 #include <optional>
 #include <set>
@@ -17,7 +16,7 @@
 #include "ctl/commands/commands.hpp"
 #include "ctl/commands/history_flags.hpp"
 #include "ctl/commands/object_names.hpp"
-#include "ctl/text/go_json_writer.hpp"
+#include "ctl/commands/undelete_result.hpp"
 #include "recovery/history/timeline_text.hpp"
 #include "recovery/undo/cluster_checks.hpp"
 #include "recovery/undo/deletion_text.hpp"
@@ -28,7 +27,8 @@ namespace etcdmon::ctl {
 
 namespace {
 
-constexpr std::size_t kListedUndeleteKeys = 30;
+// A longer silence would look like a hang.
+constexpr std::chrono::seconds kSilentPause{5};
 
 using recovery::WrittenKeys;
 
@@ -37,6 +37,7 @@ struct UndeleteSource : recovery::FoundDeletions {
   const recovery::KeyHistory& history;
   std::string title{};  ///< of the history, for messages
   bool is_file = false;
+  std::vector<std::string> introduction{};  ///< of the chosen deletion
   recovery::Selection selection{};
   bool has_unknown_deletion = false;  ///< the keys are missing after a gap
 };
@@ -85,19 +86,20 @@ void print_undelete_notes(const std::vector<std::string>& lines) {
   for (const auto& line : lines) Terminal::note(line);
 }
 
-std::string advice_for_older(const UndeleteSource& source) {
+std::string advice_for_older(const UndeleteSource& source,
+                             std::int64_t revision = recovery::kAllRevisions.last) {
   const auto& reader = source.reader;
   if (source.is_file) return "specify an earlier backup with --file";
-  return reader.advice_for_older() + (reader.has_stored_files()
-                                          ? "; --file reads any other snapshot"
-                                          : "; you can also specify an earlier backup with --file");
+  return reader.advice_for_older(revision) +
+         (reader.has_stored_files() ? "; --file reads any other snapshot"
+                                    : "; you can also specify an earlier backup with --file");
 }
 
 tl::unexpected<Exit> nothing_written(const std::string& reason) {
   return tl::unexpected(Exit{ExitCode::kError, "nothing was written: " + reason});
 }
 
-Parsed<recovery::ChosenDeletions> deletion_at(const UndeleteSource& search, std::int64_t revision) {
+Parsed<recovery::ChosenDeletions> deletion_at(UndeleteSource& search, std::int64_t revision) {
   const auto& deleted = search.deleted;
   const auto found = deleted.at(revision);
   if (deleted.obstacle && (found.size() != 1 || !found[0]->cascade))
@@ -105,11 +107,13 @@ Parsed<recovery::ChosenDeletions> deletion_at(const UndeleteSource& search, std:
   const auto lines = recovery::describe_deletions(search.history.commands, search.target,
                                                   found.empty() ? deleted.choices({}) : found);
   if (found.size() == 1) {
-    Terminal::note(lines.front());
+    search.introduction = {lines.front()};
     if (const auto others = deleted.around(*found[0]); !others.empty()) {
-      Terminal::note("Not included, although they were deleted at about the same time:");
-      print_undelete_notes(
-          recovery::describe_deletions(search.history.commands, search.target, others));
+      search.introduction.emplace_back(
+          "Not included, although they were deleted at about the same time:");
+      for (auto& line :
+           recovery::describe_deletions(search.history.commands, search.target, others))
+        search.introduction.push_back(std::move(line));
     }
     return recovery::ChosenDeletions{found};
   }
@@ -123,7 +127,7 @@ Parsed<recovery::ChosenDeletions> deletion_at(const UndeleteSource& search, std:
   if (revision <= search.history.part_at(revision).file->log.compact_revision()) {
     print_undelete_notes(search.reader.describe_coverage());
     return nothing_written(fmt::format("the history of revision {} has been compacted: {}",
-                                       revision, advice_for_older(search)));
+                                       revision, advice_for_older(search, revision)));
   }
   return nothing_written(
       fmt::format("revision {} is not part of a deletion of {} that can be undone", revision,
@@ -132,7 +136,7 @@ Parsed<recovery::ChosenDeletions> deletion_at(const UndeleteSource& search, std:
 
 Task<Parsed<recovery::ChosenDeletions>> choose_deletions(Terminal& terminal,
                                                          const FlagValues& flags,
-                                                         const UndeleteSource& search) {
+                                                         UndeleteSource& search) {
   if (flags.is_set("deletion")) co_return deletion_at(search, flags.number("deletion"));
   if (search.deleted.obstacle) co_return tl::unexpected(failed(*search.deleted.obstacle));
   const auto choices = search.deleted.choices(search.target.parent);
@@ -271,111 +275,29 @@ Exit nothing_selected(const Request& request, const UndeleteSource& source) {
   return {ExitCode::kError, std::move(text)};
 }
 
-std::vector<std::string> warnings_about_releases(const recovery::UndeletePlan& plan) {
-  std::vector<std::string> lines;
-  for (const auto& release : plan.releases)
-    for (auto& line : release.lines()) lines.push_back(std::move(line));
-  return lines;
+std::string note_on_pauses(const recovery::UndeletePlan& plan) {
+  return fmt::format(
+      "Writing pauses for {} s in total, so that Kubernetes sees owners before their dependents.",
+      plan.total_pause().count());
 }
 
-ChangePlan change_of_undelete(const Request& request, const UndeleteSource& source,
-                              const recovery::UndeletePlan& plan, bool is_dry_run) {
-  ChangePlan change{.lines = recovery::describe(
-                        plan, request.arguments.empty() ? std::string() : request.arguments[0],
-                        is_dry_run ? std::numeric_limits<std::size_t>::max() : kListedUndeleteKeys),
-                    .question = fmt::format("Write {}?", recovery::key_count(plan.writes.size()))};
+std::vector<std::string> describe_undelete(const Request& request, const UndeleteSource& source,
+                                           const recovery::UndeletePlan& plan,
+                                           recovery::PlanStage stage) {
+  auto lines = recovery::describe(
+      plan, request.arguments.empty() ? std::string() : request.arguments[0], stage);
+  auto origin = source.introduction;
   const auto revision = source.selection.revision;
-  change.lines.insert(change.lines.begin(),
-                      revision == 0
-                          ? fmt::format("Source: the last values in {}.", source.title)
-                          : fmt::format("Source: revision {} in {}.", revision, source.title));
+  origin.push_back(revision == 0
+                       ? fmt::format("Source: the last values in {}.", source.title)
+                       : fmt::format("Source: revision {} in {}.", revision, source.title));
+  const bool is_done = stage == recovery::PlanStage::kResult;
+  lines.insert(is_done ? lines.end() : lines.begin(), origin.begin(), origin.end());
+  if (!is_done && !plan.pauses.empty()) lines.push_back(note_on_pauses(plan));
   // After a real run, they are part of the result.
-  if (is_dry_run)
-    for (auto& line : warnings_about_releases(plan)) change.lines.push_back(std::move(line));
-  if (plan.has_kubernetes_objects())
-    change.danger =
-        "writing to etcd bypasses the admission control, quotas and audit log of Kubernetes";
-  return change;
-}
-
-// `written`: nullptr in a dry run.
-std::string undelete_json(const recovery::UndeletePlan& plan, const WrittenKeys* written) {
-  std::string out;
-  GoJsonWriter json(out);
-  json.open('{').field("dry_run", written == nullptr).key("keys").open('[');
-  if (written == nullptr) {
-    for (const auto& write : plan.writes) json.value(write.entry.key);
-  } else {
-    for (const auto key : written->written) json.value(key);
-  }
-  json.close(']').field("existing", plan.existing).key("left_out").open('[');
-  for (const auto& each : plan.left_out) {
-    json.open('{').field("key", each.key).field("reason", each.reason);
-    if (!each.command.empty()) json.field("command", each.command);
-    json.close('}');
-  }
-  json.close(']').key("helm_releases").open('[');
-  for (const auto& each : plan.releases) {
-    json.open('{').field("key", each.key).field("reason", each.reason);
-    json.field("check_command", each.check_command).field("fix_command", each.fix_command);
-    json.close('}');
-  }
-  json.close(']').key("different").open('[');
-  for (const auto& each : plan.different) {
-    json.open('{').field("key", each.key).field("revision", each.revision);
-    json.field("command", each.command).close('}');
-  }
-  json.close(']').list("notes", plan.notes).close('}');
-  return out;
-}
-
-Exit report_undelete(const Request& request, const recovery::KeyHistory& history,
-                     recovery::UndeletePlan& plan, const WrittenKeys& written, Printer& printer) {
-  plan.existing += written.changed.size();
-  for (const auto& old : written.changed) {
-    plan.different.push_back(recovery::DifferentKey::of(old, history));
-    Terminal::note(fmt::format("{} was created in the meantime, and was kept. Its old value: {}",
-                               go_quoted(old.key), plan.different.back().command));
-  }
-  using Kind = recovery::LeftOutKey::Kind;
-  const auto leave_out = [&plan](std::string_view key, Kind kind, const char* reason) {
-    plan.left_out.push_back({key, kind, reason});
-    Terminal::note(fmt::format("{}: {}.", go_quoted(key), reason));
-  };
-  for (const auto key : written.too_large) {
-    leave_out(key, Kind::kBlocked, recovery::kExceedsRequestLimit);
-  }
-  for (const auto key : written.superseded)
-    plan.left_out.push_back({key, Kind::kIntended, "Kubernetes has replaced it with a new object"});
-  // Not a failure, since controllers also remove what is obsolete, such as finished Jobs.
-  for (const auto key : written.deleted_again) {
-    leave_out(key, Kind::kOptional,
-              "The object was written, but Kubernetes deleted it again. If you need it and its "
-              "owner exists, run the command again");
-  }
-  const auto missing = plan.count(Kind::kLost) + plan.count(Kind::kBlocked);
-  if (request.flags.text("write-out") == "json") {
-    printer.line(undelete_json(plan, &written));
-  } else {
-    printer.line(written.written.empty() && written.confirmed.empty()
-                     ? std::string("Nothing was written.")
-                     : fmt::format("Restored {}. The cluster is at revision {}.",
-                                   recovery::key_count(written.written.size()), written.revision));
-    if (const auto optional = plan.count(Kind::kOptional); optional > 0)
-      printer.line(
-          fmt::format("Not restored: {}, listed above.", recovery::key_count(optional + missing)));
-    for (const auto& line : warnings_about_releases(plan)) printer.line(line);
-  }
-  if (missing == 0) return {};
-  return {ExitCode::kError, recovery::key_count(missing) + " could not be restored"};
-}
-
-Task<Exit> finish_undelete(CommandContext& context, const Request& request,
-                           const UndeleteSource& source, recovery::UndeletePlan& plan,
-                           const WrittenKeys& written, Printer& printer) {
-  auto exit = report_undelete(request, source.history, plan, written, printer);
-  co_await recovery::remove_restored_values(context, source.reader, source.selection, plan);
-  co_return exit;
+  if (stage == recovery::PlanStage::kDryRun)
+    for (auto& line : warnings_about_releases(plan)) lines.push_back(std::move(line));
+  return lines;
 }
 
 // What the newest part has is right, whatever is wrong with older files.
@@ -402,6 +324,68 @@ std::string note_on_unknown_deletion(const UndeleteSource& source, std::int64_t 
           : "");
 }
 
+// Empty: there is none.
+std::string danger_of(const UndeleteSource& source, const CheckedPlan& checked) {
+  std::string all;
+  const auto add = [&all](const std::string& danger) {
+    if (!danger.empty()) all += (all.empty() ? "" : "; ") + danger;
+  };
+  if (checked.plan.writes.empty()) return all;
+  if (checked.plan.has_kubernetes_objects())
+    add("writing to etcd bypasses the admission control, quotas and audit log of Kubernetes");
+  add(checked.room.danger);
+  if (source.reader.timeline() != nullptr)
+    add("the values are from before a restore, which may have removed them on purpose");
+  if (source.has_unknown_deletion) add("the values may be outdated");
+  if (has_unproven_values(source)) add(kUnprovenValues);
+  if (!source.reader.is_complete() && depends_on_older_files(source))
+    add("a file that could not be read may have newer values or deletions");
+  return all;
+}
+
+// The plan comes first only if the user has to decide about it. Otherwise the result does.
+Task<Exit> write_undelete_plan(CommandContext& context, const Request& request,
+                               const UndeleteSource& source, CheckedPlan& checked,
+                               Printer& printer) {
+  using Stage = recovery::PlanStage;
+  auto& plan = checked.plan;
+  const auto& flags = request.flags;
+  const auto danger = danger_of(source, checked);
+  const bool needs_answer = !plan.writes.empty() && !flags.on("yes") &&
+                            (context.terminal().is_interactive() || !danger.empty());
+  ChangePlan change;
+  if (flags.on("dry-run") || needs_answer) {
+    const auto stage = flags.on("dry-run") ? Stage::kDryRun : Stage::kQuestion;
+    change = {.lines = describe_undelete(request, source, plan, stage),
+              .question = fmt::format("Write {}?", recovery::key_count(plan.writes.size())),
+              .danger = danger};
+  } else if (plan.total_pause() > kSilentPause) {
+    change.lines = {note_on_pauses(plan)};
+  }
+  std::optional<Exit> stop;
+  if (flags.on("dry-run") || !plan.writes.empty())
+    stop = co_await confirm_change(context, flags, std::move(change));
+  if (!stop && needs_answer) stop = co_await check_plan_again(context, request, source, plan);
+  if (stop) co_return *std::move(stop);
+  WrittenKeys written;
+  const auto progress = key_progress();
+  const auto done = co_await recovery::write_missing_keys(context, plan, source.selection.roots,
+                                                          progress, written);
+  if (!done) {
+    Terminal::note(fmt::format("At least {} of {} were written. Run the command again to finish.",
+                               written.written.size(), recovery::key_count(plan.writes.size())));
+    co_return failed(done.error());
+  }
+  auto details = add_outcome(plan, written, source.history);
+  if (!needs_answer) {
+    details = describe_undelete(request, source, plan, Stage::kResult);
+    if (!danger.empty()) details.push_back(fmt::format("Warning: {}.", danger));
+  }
+  auto exit = report_undelete(request, plan, written, details, printer);
+  co_await recovery::remove_restored_values(context, source.reader, source.selection, plan);
+  co_return exit;
+}
+
 Task<Exit> undelete_from(CommandContext& context, const Request& request,
                          const UndeleteSource& source, Printer& printer) {
   const auto& history = source.history;
@@ -423,33 +407,7 @@ Task<Exit> undelete_from(CommandContext& context, const Request& request,
     printer.line(undelete_json(plan, nullptr));
     co_return Exit{};
   }
-  auto change = change_of_undelete(request, source, plan, is_dry_run);
-  const auto add_danger = [&change](const std::string& danger) {
-    if (!danger.empty()) change.danger += (change.danger.empty() ? "" : "; ") + danger;
-  };
-  add_danger(checked->room.danger);
-  if (source.reader.timeline() != nullptr && !plan.writes.empty())
-    add_danger("the values are from before a restore, which may have removed them on purpose");
-  if (source.has_unknown_deletion && !plan.writes.empty()) add_danger("the values may be outdated");
-  if (has_unproven_values(source) && !plan.writes.empty()) add_danger(kUnprovenValues);
-  if (!source.reader.is_complete() && depends_on_older_files(source) && !plan.writes.empty())
-    add_danger("a file that could not be read may have newer values or deletions");
-  WrittenKeys written;
-  if (plan.writes.empty() && !is_dry_run) {
-    for (const auto& line : change.lines) Terminal::note(line);
-    co_return co_await finish_undelete(context, request, source, plan, written, printer);
-  }
-  auto stop = co_await confirm_change(context, request.flags, std::move(change));
-  const bool was_asked = !request.flags.on("yes") && context.terminal().is_interactive();
-  if (!stop && was_asked) stop = co_await check_plan_again(context, request, source, plan);
-  if (stop) co_return *std::move(stop);
-  const auto progress = key_progress();
-  const auto done = co_await recovery::write_missing_keys(context, plan, source.selection.roots,
-                                                          progress, written);
-  if (done) co_return co_await finish_undelete(context, request, source, plan, written, printer);
-  Terminal::note(fmt::format("At least {} of {} were written. Run the command again to finish.",
-                             written.written.size(), recovery::key_count(plan.writes.size())));
-  co_return failed(done.error());
+  co_return co_await write_undelete_plan(context, request, source, *checked, printer);
 }
 
 bool names_revision(const FlagValues& flags) {
@@ -461,7 +419,8 @@ Task<Result<bool>> has_rolled_back_keys(CommandContext& context, const Request& 
                                         const recovery::HistoryReader& reader,
                                         const recovery::KeyTarget& target) {
   if (reader.timeline() == nullptr || names_revision(request.flags)) co_return false;
-  auto last = recovery::select_existing(reader.history(), target, 0);
+  const auto history = reader.history();
+  auto last = recovery::select_existing(*history, target, 0);
   if (!last) co_return last.error();
   std::erase_if(last->keys, [](const recovery::Candidate& each) { return each.has_lease; });
   const auto missing = co_await recovery::find_missing_keys(context, last->roots, last->keys);
@@ -475,7 +434,8 @@ Task<Exit> undelete_found(CommandContext& context, const Request& request,
                           bool is_rolled_back, Printer& printer) {
   std::string title = request.file ? request.file->name : "the history of the cluster";
   if (const auto* const timeline = reader.timeline()) title = recovery::title_of(*timeline);
-  UndeleteSource source{std::move(found), reader, reader.history(), std::move(title),
+  const auto history = reader.history();
+  UndeleteSource source{std::move(found), reader, *history, std::move(title),
                         request.file != nullptr};
   const auto last_seen = request.flags.is_set("deletion") || is_rolled_back
                              ? 0
@@ -516,8 +476,10 @@ Task<std::optional<Exit>> undelete_from_timeline(CommandContext& context, Reques
   auto& flags = request.flags;
   const auto set = flags.set(*flags.find("history"), recovery::history_argument(timeline));
   if (!set) co_return failed(set.error());
-  recovery::HistoryReader reader(*request.monitor, reader_options(request, present));
-  auto found = co_await find_deletions(context, request, reader);
+  auto options = reader_options(request, present);
+  if (auto wrong = apply_history_flag(flags, options)) co_return wrong;
+  recovery::HistoryReader reader(*request.monitor, context, std::move(options));
+  auto found = co_await find_deletions(context, "undelete", request, reader);
   if (!found) co_return found.error();
   const auto is_rolled_back =
       co_await has_rolled_back_keys(context, request, reader, found->target);
@@ -532,8 +494,10 @@ Task<std::optional<Exit>> undelete_from_timeline(CommandContext& context, Reques
 
 Task<Exit> run_undelete(CommandContext& context, const Request& request, Printer& printer) {
   if (auto wrong = check_undelete_request(request)) co_return *std::move(wrong);
-  recovery::HistoryReader reader(*request.monitor, reader_options(request));
-  auto found = co_await find_deletions(context, request, reader);
+  auto options = reader_options(request);
+  if (auto wrong = apply_history_flag(request.flags, options)) co_return *std::move(wrong);
+  recovery::HistoryReader reader(*request.monitor, context, std::move(options));
+  auto found = co_await find_deletions(context, "undelete", request, reader);
   auto unsearched = reader.earlier_timelines();
   // A second run must not go on to other keys, so a deletion that is undone counts too.
   if (found && !names_revision(request.flags) && found->deleted.deletions.empty() &&

@@ -1,10 +1,15 @@
 #include "recovery/detail/past_keys.hpp"
 
 #include <algorithm>
+#include <array>
 #include <bit>
+#include <charconv>
+#include <numeric>
+#include <tuple>
 #include <utility>
 
 #include "async/timeout.hpp"
+#include "async/when_all.hpp"
 #include "etcd/range_pages.hpp"
 #include "etcd/watch.hpp"
 #include "wire/watch.pb.h"
@@ -23,6 +28,16 @@ constexpr std::size_t kMaxListedKeys = 200'000;
 constexpr std::size_t kMaxLists = 1'000;
 // A watch reads all changes since its start while writes wait.
 constexpr std::int64_t kMaxWatchedNewKeys = 10'000;
+// Fewer revisions are always counted.
+constexpr std::int64_t kFewCounts = 10'000;
+// One count in a transaction takes about as long as this much of a snapshot.
+constexpr std::int64_t kSnapshotBytesPerCount = 2'000;
+// A request of its own takes about this many times as long.
+constexpr std::int64_t kCostOfSeparateCount = 10;
+constexpr std::size_t kConcurrentReads = 32;
+constexpr std::int64_t kSamplesPerAge = 16;
+// Sampling is an attempt to save time, so it gets a small part of kMaxCountedKeys.
+constexpr std::int64_t kMaxSampledKeys = 2'000'000;
 
 etcd::GetOptions count_of(etcd::KeyRange range, std::int64_t revision) {
   return {.range = std::move(range), .revision = revision, .count_only = true};
@@ -32,6 +47,35 @@ etcd::GetOptions count_of(etcd::KeyRange range, std::int64_t revision) {
 
 Error snapshot_costs_less() {
   return {ErrorCode::kResourceExhausted, "a snapshot costs less than reading these keys"};
+}
+
+bool is_read_only_txn_safe(std::string_view version) {
+  std::array<int, 3> numbers{};
+  const auto* next = version.data();
+  const auto* const end = next + version.size();
+  for (auto& number : numbers) {
+    const auto parsed = std::from_chars(next, end, number);
+    if (parsed.ec != std::errc()) return false;
+    next = parsed.ptr == end ? end : parsed.ptr + 1;
+  }
+  const auto [major, minor, patch] = numbers;
+  return std::tuple(major, minor, patch) >= std::tuple(3, 5, 7) ||
+         (major == 3 && minor == 4 && patch >= 23);
+}
+
+std::vector<std::int64_t> sampled_revisions(std::int64_t oldest, std::int64_t newest) {
+  std::vector<std::int64_t> samples;
+  for (std::int64_t age = 1; newest - age > oldest;
+       age += std::max<std::int64_t>(1, age / kSamplesPerAge))
+    samples.push_back(newest - age);
+  samples.push_back(oldest);
+  return samples;
+}
+
+bool PastKeys::can_count(std::int64_t database_bytes) const {
+  const auto cost = (revision_ - start()) * (options_.has_transactions ? 1 : kCostOfSeparateCount);
+  return options_.is_only_way ||
+         cost <= std::max(kFewCounts, database_bytes / kSnapshotBytesPerCount);
 }
 
 Task<Result<wire::RangeResponse>> PastKeys::get(etcd::GetOptions options) {
@@ -47,7 +91,7 @@ Task<Result<std::int64_t>> PastKeys::count(etcd::KeyRange range, std::int64_t re
 }
 
 Task<Result<bool>> PastKeys::is_compacted(std::int64_t revision) {
-  auto any = etcd::KeyRange::one("/");
+  auto any = etcd::KeyRange::one(options_.any_key);
   const auto read = co_await count(std::move(any), revision);
   if (!read && read.error().message.find("compacted") == std::string::npos) co_return read.error();
   co_return !read;
@@ -56,10 +100,13 @@ Task<Result<bool>> PastKeys::is_compacted(std::int64_t revision) {
 // A watch would name the compacted revision, but only after up to 100 ms, and without a compaction
 // it would read the whole database.
 Task<Result<void>> PastKeys::find_revisions() {
-  auto any = count_of(etcd::KeyRange::one("/"), 0);
+  auto any = count_of(etcd::KeyRange::one(options_.any_key), 0);
   const auto now = co_await get(std::move(any));
   if (!now) co_return now.error();
   revision_ = now->header().revision();
+  const auto has_compacted = co_await is_compacted(1);
+  if (!has_compacted) co_return has_compacted.error();
+  if (!*has_compacted) co_return Result<void>{};
   std::int64_t last_gone = 0;
   for (auto step = static_cast<std::int64_t>(std::bit_floor(static_cast<std::uint64_t>(revision_)));
        step > 0; step /= 2) {
@@ -73,25 +120,48 @@ Task<Result<void>> PastKeys::find_revisions() {
   co_return Result<void>{};
 }
 
+// These two return how many of the reads they have done.
+Task<Result<std::size_t>> PastKeys::get_in_transaction(std::span<const etcd::GetOptions> reads,
+                                                       const ResponseVisitor& visit) {
+  const auto size = std::min(reads_per_request_, reads.size());
+  wire::TxnRequest request;
+  for (const auto& read : reads.first(size)) *request.add_success() = etcd::operation(read);
+  etcd::Kv kv(cluster_.cluster());
+  auto reply = co_await kv.txn(std::move(request), cluster_.deadline());
+  if (!reply && size > 1 &&
+      reply.error().message.find("too many operations") != std::string::npos) {
+    reads_per_request_ = size / 2;
+    co_return std::size_t{0};
+  }
+  if (!reply) co_return reply.error();
+  if (reply->responses_size() != static_cast<int>(size))
+    co_return Error{ErrorCode::kInternal, "a transaction has not answered all of its reads"};
+  for (auto& response : *reply->mutable_responses())
+    if (auto done = visit(*response.mutable_response_range()); !done) co_return done.error();
+  co_return size;
+}
+
+Task<Result<std::size_t>> PastKeys::get_separately(std::span<const etcd::GetOptions> reads,
+                                                   const ResponseVisitor& visit) {
+  std::vector<Task<Result<wire::RangeResponse>>> calls;
+  for (const auto& read : reads.first(std::min(kConcurrentReads, reads.size())))
+    calls.push_back(get(read));
+  auto replies = co_await async::when_all(std::move(calls));
+  for (auto& reply : replies) {
+    if (!reply) co_return reply.error();
+    if (auto done = visit(*reply); !done) co_return done.error();
+  }
+  co_return replies.size();
+}
+
 Task<Result<void>> PastKeys::get_each(const std::vector<etcd::GetOptions>& reads,
                                       const ResponseVisitor& visit) {
-  etcd::Kv kv(cluster_.cluster());
-  for (std::size_t next = 0; next < reads.size();) {
-    const auto size = std::min(reads_per_request_, reads.size() - next);
-    wire::TxnRequest request;
-    for (auto i = next; i < next + size; ++i) *request.add_success() = etcd::operation(reads[i]);
-    auto reply = co_await kv.txn(std::move(request), cluster_.deadline());
-    if (!reply && size > 1 &&
-        reply.error().message.find("too many operations") != std::string::npos) {
-      reads_per_request_ = size / 2;
-      continue;
-    }
-    if (!reply) co_return reply.error();
-    if (reply->responses_size() != static_cast<int>(size))
-      co_return Error{ErrorCode::kInternal, "a transaction has not answered all of its reads"};
-    for (auto& response : *reply->mutable_responses())
-      if (auto done = visit(*response.mutable_response_range()); !done) co_return done;
-    next += size;
+  for (std::span rest(reads); !rest.empty();) {
+    auto batch =
+        options_.has_transactions ? get_in_transaction(rest, visit) : get_separately(rest, visit);
+    const auto size = co_await std::move(batch);
+    if (!size) co_return size.error();
+    rest = rest.subspan(*size);
   }
   co_return Result<void>{};
 }
@@ -131,40 +201,72 @@ Task<Result<void>> PastKeys::add_each(const std::vector<etcd::GetOptions>& reads
   co_return co_await get_each(reads, collect);
 }
 
-// The first count is that of oldest().
-Task<Result<std::vector<std::int64_t>>> PastKeys::count_at_each_revision(etcd::KeyRange range) {
-  const auto revisions = revision_ - oldest_ + 1;
+Task<Result<std::vector<std::int64_t>>> PastKeys::count_at(
+    etcd::KeyRange range, const std::vector<std::int64_t>& revisions) {
   std::vector<std::int64_t> counts;
   std::int64_t counted = 0;
   const ResponseVisitor collect = [&](const wire::RangeResponse& response) -> Result<void> {
     counted += counts.emplace_back(response.count());
-    if (counted > kMaxCountedKeys) return snapshot_costs_less();
+    if (counted > kMaxCountedKeys && !options_.is_only_way) return snapshot_costs_less();
     return {};
   };
-  while (std::ssize(counts) < revisions) {
+  while (counts.size() < revisions.size()) {
     std::vector<etcd::GetOptions> reads;
-    for (auto revision = oldest_ + std::ssize(counts);
-         revision <= revision_ && reads.size() < reads_per_request_; ++revision)
-      reads.push_back(count_of(range, revision));
+    for (auto i = counts.size(); i < revisions.size() && reads.size() < reads_per_request_; ++i)
+      reads.push_back(count_of(range, revisions[i]));
     const auto done = co_await get_each(reads, collect);
     if (!done) co_return done.error();
   }
   co_return counts;
 }
 
-Task<Result<PastKeys::ModRevisions>> PastKeys::list_keys(etcd::KeyRange range,
-                                                         std::int64_t revision) {
+Task<Result<PastKeys::ListedKeys>> PastKeys::list_keys(etcd::KeyRange range,
+                                                       std::int64_t revision) {
   etcd::GetOptions options{.range = std::move(range), .revision = revision, .keys_only = true};
   etcd::RangePages pages(cluster_.cluster(), std::move(options));
-  ModRevisions keys;
+  ListedKeys keys;
   while (!pages.done()) {
     const auto page = co_await pages.next(cluster_.deadline());
     if (!page) co_return page.error();
     if (!*page) break;
     for (const auto& kv : (*page)->kvs())
-      keys.emplace_hint(keys.end(), kv.key(), kv.mod_revision());
+      keys.emplace_hint(keys.end(), kv.key(),
+                        KeyRevisions{kv.create_revision(), kv.mod_revision()});
   }
   co_return keys;
+}
+
+// A key of a list has existed since its creation. If an earlier revision has more keys than the
+// list explains, one was deleted in between.
+Task<Result<std::int64_t>> PastKeys::find_quiet_revision(etcd::KeyRange range) {
+  const auto samples = sampled_revisions(oldest_, revision_);
+  if (!range.end.empty() && !options_.is_only_way) {
+    std::vector<std::int64_t> few;
+    for (std::size_t i = 0; i < samples.size(); i += kSamplesPerAge) few.push_back(samples[i]);
+    const auto sizes = co_await count_at(range, few);
+    if (!sizes) co_return sizes.error();
+    if (std::ranges::max(*sizes) * std::ssize(samples) > kMaxSampledKeys)
+      co_return snapshot_costs_less();
+  }
+  const auto counts = co_await count_at(range, samples);
+  if (!counts) co_return counts.error();
+  auto quiet = revision_;
+  if (std::ranges::max(*counts) == 0) co_return quiet;
+  std::size_t listed = 0;
+  for (std::size_t next = 0; next < samples.size(); quiet = samples[next++]) {
+    const auto keys = co_await list_keys(range, quiet);
+    if (!keys) co_return keys.error();
+    listed += keys->size();
+    if (listed > kMaxListedKeys) co_return snapshot_costs_less();
+    std::vector<std::int64_t> created;
+    for (const auto& each : *keys) created.push_back(each.second.created);
+    std::ranges::sort(created);
+    while (next < samples.size() &&
+           (*counts)[next] <= std::ranges::upper_bound(created, samples[next]) - created.begin())
+      ++next;
+    if (next == samples.size()) break;
+  }
+  co_return quiet;
 }
 
 // Goes back from change to change. All keys of a list have existed unchanged since their newest
@@ -172,11 +274,15 @@ Task<Result<PastKeys::ModRevisions>> PastKeys::list_keys(etcd::KeyRange range,
 Task<Result<void>> PastKeys::add_changes_of(etcd::KeyRange range) {
   const auto now = co_await count(range, revision_);
   if (!now) co_return now.error();
-  if (*now * (revision_ - oldest_) > kMaxCountedKeys) co_return snapshot_costs_less();
-  const auto counts = co_await count_at_each_revision(range);
+  const auto first = start();
+  if (*now * (revision_ - first) > kMaxCountedKeys && !options_.is_only_way)
+    co_return snapshot_costs_less();
+  std::vector<std::int64_t> revisions(static_cast<std::size_t>(revision_ - first + 1));
+  std::iota(revisions.begin(), revisions.end(), first);
+  const auto counts = co_await count_at(range, revisions);
   if (!counts) co_return counts.error();
-  const auto count_at = [&](std::int64_t revision) {
-    return (*counts)[static_cast<std::size_t>(revision - oldest_)];
+  const auto keys_at = [&](std::int64_t revision) {
+    return (*counts)[static_cast<std::size_t>(revision - first)];
   };
   auto after = co_await list_keys(range, revision_);
   if (!after) co_return after.error();
@@ -184,16 +290,18 @@ Task<Result<void>> PastKeys::add_changes_of(etcd::KeyRange range) {
   std::size_t listed = 0;
   std::size_t lists = 0;
   for (auto changed = revision_;; --changed) {
-    auto newest = oldest_;
-    for (const auto& each : *after) newest = std::max(newest, each.second);
-    while (changed > newest && count_at(changed - 1) == count_at(changed)) --changed;
-    if (changed == oldest_) break;
-    listed += static_cast<std::size_t>(count_at(changed - 1));
-    if (++lists > kMaxLists || listed > kMaxListedKeys) co_return snapshot_costs_less();
+    auto newest = first;
+    for (const auto& each : *after) newest = std::max(newest, each.second.modified);
+    while (changed > newest && keys_at(changed - 1) == keys_at(changed)) --changed;
+    if (changed == first) break;
+    listed += static_cast<std::size_t>(keys_at(changed - 1));
+    if ((++lists > kMaxLists || listed > kMaxListedKeys) && !options_.is_only_way)
+      co_return snapshot_costs_less();
     auto before = co_await list_keys(range, changed - 1);
     if (!before) co_return before.error();
-    for (const auto& [key, revision] : *after)
-      if (revision == changed) puts.push_back({.range = {key}, .revision = changed});
+    for (const auto& [key, revisions_of_key] : *after)
+      if (revisions_of_key.modified == changed)
+        puts.push_back({.range = {key}, .revision = changed});
     for (const auto& each : *before) {
       if (after->contains(each.first)) continue;
       wire::KeyValue deletion;
@@ -209,14 +317,15 @@ Task<Result<void>> PastKeys::add_changes_of(etcd::KeyRange range) {
 // Each revision has an event, so the watch is complete without a progress notification.
 Task<Result<void>> PastKeys::add_all_changes() {
   // Without a compaction, the changes are the whole database.
-  if (oldest_ == 1 || revision_ - oldest_ > etcd::kMaxWatchBacklog) co_return snapshot_costs_less();
+  if ((start() == 1 && !options_.is_only_way) || revision_ - start() > etcd::kMaxWatchBacklog)
+    co_return snapshot_costs_less();
   const auto all = etcd::KeyRange::all();
-  const auto before = co_await count(all, oldest_);
+  const auto before = co_await count(all, start());
   if (!before) co_return before.error();
   const auto now = co_await count(all, revision_);
   if (!now) co_return now.error();
   if (*now - *before > kMaxWatchedNewKeys) co_return snapshot_costs_less();
-  etcd::Watch watch(cluster_.cluster(), {.range = all, .start_revision = oldest_ + 1});
+  etcd::Watch watch(cluster_.cluster(), {.range = all, .start_revision = start() + 1});
   while (watch.next_revision() <= revision_) {
     auto response = co_await async::with_deadline(watch.next(), cluster_.deadline());
     if (!response) co_return Error{ErrorCode::kDeadlineExceeded, "the watch has timed out"};

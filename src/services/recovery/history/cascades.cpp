@@ -17,6 +17,12 @@ std::string name_of_parent(const ObjectPath& path, std::string_view key) {
                      key.substr(path.prefix.size()));
 }
 
+// Kubernetes creates these again at once, unless their namespace is terminating.
+bool is_default_object(const ObjectPath& path, std::string_view key) {
+  return (path.prefix.ends_with("/serviceaccounts/") && key.ends_with("/default")) ||
+         (path.prefix.ends_with("/configmaps/") && key.ends_with("/kube-root-ca.crt"));
+}
+
 bool is_deleted_by(const Cascade& cascade, const KeyGeneration& generation) {
   const auto began = generation.deletion_began();
   if (cascade.is_release)
@@ -59,13 +65,49 @@ Result<Cascades> Cascades::find(const KeyHistory& history, const KeyTarget& targ
   return cascades;
 }
 
+// The deletionTimestamp cannot be read. But the namespace controller deletes the default objects
+// after it was set and before it writes the namespace itself, and nothing can be created meanwhile.
+// 0: unknown.
+std::int64_t Cascades::start_of_encrypted(const KeyGeneration& name_space) {
+  if (!traces_) {
+    auto& all = traces_.emplace();
+    const auto done = history_->visit(etcd::KeyRange::all(), [&](const snapshot::KeyEntry& entry) {
+      const auto path = target_->roots.path_of(entry.key);
+      if (path.name_space.empty() || entry.lease != 0) return;
+      auto& traces = all[{path.root, path.name_space}];
+      if (!entry.is_deletion) traces.creations.insert(entry.create_revision);
+      if (entry.is_deletion && is_default_object(path, entry.key))
+        traces.deleted_defaults.insert(entry.revision);
+    });
+    if (!done) all.clear();
+  }
+  const auto path = target_->roots.path_of(name_space.key);
+  const auto& traces = (*traces_)[{path.root, name_space.key.substr(path.prefix.size())}];
+  const auto after_emptied = traces.deleted_defaults.lower_bound(name_space.deleted_at);
+  if (after_emptied == traces.deleted_defaults.begin()) return 0;
+  const auto& versions = name_space.versions;
+  const auto end = std::ranges::lower_bound(versions, *std::prev(after_emptied), {},
+                                            &snapshot::KeyEntry::revision);
+  // The version before the mark is the one to restore.
+  if (static_cast<std::size_t>(end - versions.begin()) < name_space.outdated + 2) return 0;
+  const auto began = std::prev(end)->revision;
+  const auto created = traces.creations.upper_bound(began);
+  return created != traces.creations.end() && *created < name_space.deleted_at ? 0 : began;
+}
+
 void Cascades::add_parent(const KeyGeneration& generation, const KeyGeneration* next) {
-  const auto began = generation.deletion_began();
+  auto began = generation.deletion_began();
+  if (began == 0) return;
+  const auto path = target_->roots.path_of(generation.key);
   const bool is_target = generation.key == target_->parent;
   const auto* const terminating = generation.first_terminating();
-  if (began == 0 || (terminating == nullptr && !is_target)) return;
   const bool is_encrypted =
       !generation.versions.empty() && !encryption_of(generation.versions.back().value).empty();
+  const auto inferred =
+      is_encrypted && path.resource() == "namespaces" ? start_of_encrypted(generation) : 0;
+  if (terminating == nullptr && inferred == 0 && !is_target) return;
+  if (inferred != 0) began = inferred;
+  const bool is_unknown = is_encrypted && inferred == 0;
   const auto& part = history_->part_at(began - 1);
   const bool has_earlier = !generation.versions.empty() && generation.versions[0].revision < began;
   const bool is_compacted =
@@ -73,7 +115,7 @@ void Cascades::add_parent(const KeyGeneration& generation, const KeyGeneration* 
   // A deletion that was undone days ago must not hide today's accident.
   const bool is_past = next != nullptr && began <= history_->newest().compact_revision();
   if (is_target) obstacle_.reset();
-  if (is_target && !is_past && is_encrypted && target_->is_namespace()) {
+  if (is_target && !is_past && is_unknown && target_->is_namespace()) {
     obstacle_ =
         Error{ErrorCode::kFailedPrecondition,
               fmt::format("{} is encrypted, so it is unknown when its deletion began: set --rev to "
@@ -85,8 +127,7 @@ void Cascades::add_parent(const KeyGeneration& generation, const KeyGeneration* 
                                   "specify an earlier backup with --file",
                                   target_->word)};
   }
-  if (is_encrypted || is_compacted) return;
-  const auto path = target_->roots.path_of(generation.key);
+  if (is_unknown || is_compacted) return;
   Cascade cascade{.key = generation.key,
                   .name = name_of_parent(path, generation.key),
                   .began = began,

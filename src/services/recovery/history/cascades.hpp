@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -41,7 +42,14 @@ class Cascades {
   Cascades(const KeyHistory& history, const KeyTarget& target)
       : history_(&history), target_(&target) {}
 
+  /// What the keys in a namespace reveal without their values; by revision.
+  struct Traces {
+    std::set<std::int64_t> creations{};
+    std::set<std::int64_t> deleted_defaults{};  ///< of the objects that every namespace has
+  };
+
   void add_parent(const KeyGeneration& generation, const KeyGeneration* next);
+  std::int64_t start_of_encrypted(const KeyGeneration& name_space);
   void add_release(const KeyGeneration& record, bool is_newest);
 
   const KeyHistory* history_;
@@ -49,6 +57,8 @@ class Cascades {
   /// By root and name. A release is also listed under the name of its namespace.
   std::multimap<std::pair<std::string_view, std::string>, Cascade> by_name_;
   std::optional<Error> obstacle_;
+  /// By root and namespace. Collected for the first encrypted namespace.
+  std::optional<std::map<std::pair<std::string_view, std::string_view>, Traces>> traces_;
 };
 
 }  // namespace etcdmon::recovery

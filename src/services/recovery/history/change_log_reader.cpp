@@ -491,29 +491,4 @@ Result<PastState> ChangeLogReader::state_at(WallTime time) {
   return Error{ErrorCode::kUnavailable, "the state at that time needs the change log"};
 }
 
-RevisionRange ChangeLogReader::around(const backup::PointInTime& point, Duration span) const {
-  std::vector<const backup::SegmentName*> all;
-  for (const auto* const stretch : stretches())
-    for (const auto& each : stretch->segments) all.push_back(&each.name);
-  auto range = kAllRevisions;
-  if (all.empty()) return range;
-  const auto found = std::ranges::find_if(all, [&point](const backup::SegmentName* each) {
-    return point.time ? each->until >= *point.time : each->last >= point.revision;
-  });
-  const auto time = point.time.value_or((found == all.end() ? all.back() : *found)->until);
-  for (auto each = all.begin(); each != all.end(); ++each) {
-    const auto& name = **each;
-    if (each < found && name.until < time - span) range.first = std::max(range.first, name.last);
-    if (each > found && name.until > time + span) range.last = std::min(range.last, name.last);
-  }
-  return range;
-}
-
-std::vector<std::int64_t> ChangeLogReader::base_revisions() const {
-  std::set<std::int64_t> sorted;
-  for (const auto* const stretch : stretches())
-    for (const auto& each : stretch->backups) sorted.insert(each.revision);
-  return {sorted.rbegin(), sorted.rend()};
-}
-
 }  // namespace etcdmon::recovery

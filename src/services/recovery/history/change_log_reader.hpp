@@ -123,12 +123,6 @@ class ChangeLogReader {
   /// Reports the segments with some of these revisions that were lost.
   void report_missing(RevisionRange revisions);
 
-  /// The revisions that arrived within `span` of `point`. Without a segment beyond them, the range
-  /// is open at that end.
-  RevisionRange around(const backup::PointInTime& point, Duration span) const;
-  /// The revisions of the backups that the log continues, the newest first.
-  std::vector<std::int64_t> base_revisions() const;
-
  private:
   bool is_selected(const backup::Stretch& stretch) const;
   Result<std::vector<backup::SegmentFault>> walk(const std::vector<backup::SegmentPart>& parts,

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
@@ -16,6 +17,7 @@
 #include "os/temporary_file.hpp"
 #include "recovery/detail/past_keys.hpp"
 #include "recovery/history/kubernetes_roots.hpp"
+#include "recovery/history/recent_start.hpp"
 #include "recovery/history/saved_history.hpp"
 #include "snapshot/excerpt.hpp"
 
@@ -26,56 +28,85 @@ namespace {
 constexpr const char* kNameOfHistory = "the history of the cluster";
 constexpr std::string_view kCannotRead = "cannot read the history of the cluster";
 constexpr std::string_view kDefaultNamespace = "namespaces/default";
-constexpr std::string_view kDefinitions = "apiextensions.k8s.io/customresourcedefinitions/";
 constexpr std::array<std::string_view, 3> kUsualRoots{"/registry/", "/kubernetes.io/",
                                                       "/openshift.io/"};
 constexpr std::int64_t kIdentifyingKeys = 32;
-// Fewer keys or revisions are always read without a snapshot.
-constexpr std::int64_t kFewReads = 10'000;
-// One count takes about as long as this much of a snapshot.
-constexpr std::int64_t kSnapshotBytesPerCount = 2'000;
+// Fewer keys are always read without a snapshot.
+constexpr std::int64_t kFewKeys = 10'000;
+// Skipping some of them would save little.
+constexpr std::int64_t kFewRevisions = 1'000;
 constexpr std::size_t kMaxResources = 2'000;
+
+enum class ExcerptMethod : std::uint8_t {
+  kRecent,   ///< may skip the changes before the deletions
+  kCheap,    ///< gives up if a snapshot costs less
+  kOnlyWay,  ///< for a user who may not take a snapshot
+};
+
+// Empty: unknown. Some releases of etcd tell only root.
+Task<wire::StatusResponse> read_status(etcd::MemberConnections& cluster) {
+  etcd::Maintenance maintenance(cluster.cluster());
+  auto status = co_await maintenance.status(cluster.deadline());
+  co_return status ? *std::move(status) : wire::StatusResponse();
+}
 
 /// Decides which keys a scope needs.
 class ExcerptReader {
  public:
-  ExcerptReader(etcd::MemberConnections& cluster, const KeyScope& scope)
-      : cluster_(cluster), scope_(scope), past_(cluster) {}
+  /// `before`: the status of a member, from before any other read.
+  ExcerptReader(etcd::MemberConnections& cluster, const KeyScope& scope, ExcerptMethod method,
+                const wire::StatusResponse& before)
+      : cluster_(cluster),
+        scope_(scope),
+        method_(method),
+        min_raft_index_(static_cast<std::int64_t>(before.raft_applied_index())),
+        past_(cluster, {.any_key = scope.any_key(),
+                        .has_transactions = is_read_only_txn_safe(before.version()),
+                        .is_only_way = method == ExcerptMethod::kOnlyWay}) {}
+
+  bool has_skipped() const { return past_.start() > past_.oldest(); }
 
   Task<Result<SharedDatabase>> read() {
-    const auto before = co_await read_status();
     auto done = co_await past_.find_revisions();
     if (!done) co_return done.error();
-    const auto after = co_await read_status();
-    done = co_await add_scope(after.db_size());
+    const auto after = co_await read_status(cluster_);
+    done = co_await find_roots();
+    if (done && method_ == ExcerptMethod::kRecent) done = co_await skip_old_changes();
+    const bool seemed_plain = may_be_plain();
+    if (done) done = co_await add_scope(after.db_size());
+    // The start was chosen without regard to an API server that only the keys have revealed.
+    if (done && has_skipped() &&
+        (seemed_plain != may_be_plain() || starts_inside_cascade(past_, scope_, roots_)))
+      done = snapshot_costs_less();
     if (done) done = co_await add_identifying_keys();
     if (!done) co_return done.error();
     const bool is_current = after.header().revision() >= past_.revision();
     co_return finish(
         {.revision = past_.revision(),
          .compact_revision = past_.oldest() == 1 ? 0 : past_.oldest(),
-         .min_raft_index = static_cast<std::int64_t>(before.raft_applied_index()),
-         .max_raft_index = is_current ? static_cast<std::int64_t>(after.raft_index()) : 0});
+         .min_raft_index = min_raft_index_,
+         .max_raft_index = is_current ? static_cast<std::int64_t>(after.raft_index()) : 0,
+         .skipped_until = has_skipped() ? past_.start() : 0});
   }
 
  private:
-  // Empty: unknown. Some releases of etcd tell only root.
-  Task<wire::StatusResponse> read_status() {
-    etcd::Maintenance maintenance(cluster_.cluster());
-    auto status = co_await maintenance.status(cluster_.deadline());
-    co_return status ? *std::move(status) : wire::StatusResponse();
+  Task<Result<void>> skip_old_changes() {
+    if (past_.revision() - past_.oldest() <= kFewRevisions) co_return Result<void>{};
+    const auto start = co_await find_recent_start(past_, scope_, roots_);
+    if (start) past_.skip_until(*start);
+    if (!start && start.error().code != ErrorCode::kResourceExhausted) co_return start.error();
+    co_return Result<void>{};
   }
 
   etcd::GetOptions oldest(etcd::KeyRange range) const {
-    return {.range = std::move(range), .revision = past_.oldest()};
+    return {.range = std::move(range), .revision = past_.start()};
   }
 
   Task<Result<void>> add_scope(std::int64_t database_bytes) {
-    auto done = co_await find_roots();
-    if (done && !scope_.word.empty()) done = co_await add_oldest_keys_with_word();
+    Result<void> done;
+    if (!scope_.word.empty()) done = co_await add_oldest_keys_with_word();
     if (!done) co_return done;
-    const auto most_revisions = std::max(kFewReads, database_bytes / kSnapshotBytesPerCount);
-    if (may_be_plain() && past_.revision() - past_.oldest() <= most_revisions) {
+    if (may_be_plain() && past_.can_count(database_bytes)) {
       auto range = etcd::KeyRange::prefix(scope_.word);
       done = co_await past_.add_changes_of(std::move(range));
       if (!done && done.error().code != ErrorCode::kResourceExhausted) co_return done;
@@ -124,17 +155,25 @@ class ExcerptReader {
       for (const auto& kv : response.kvs()) learn(kv.key(), kv.value());
       return Result<void>();
     };
-    co_return co_await past_.get_each(reads, visit);
+    auto done = co_await past_.get_each(reads, visit);
+    if (done || done.error().code != ErrorCode::kPermissionDenied) co_return done;
+    // The user may be allowed to read only some of them.
+    for (const auto& read : reads) {
+      auto reply = co_await past_.get(read);
+      if (!reply && reply.error().code != ErrorCode::kPermissionDenied) co_return reply.error();
+      if (reply) std::ignore = visit(*reply);
+    }
+    co_return Result<void>{};
   }
 
   Task<Result<void>> add_oldest_keys_with_word() {
     auto options = oldest(etcd::KeyRange::prefix(scope_.word));
-    const auto keys = co_await past_.count(options.range, past_.oldest());
+    const auto keys = co_await past_.count(options.range, past_.start());
     if (!keys) co_return keys.error();
     if (*keys == 0) co_return Result<void>{};
-    if (*keys > kFewReads) {
+    if (*keys > kFewKeys && method_ != ExcerptMethod::kOnlyWay) {
       auto everything = etcd::KeyRange::all();
-      const auto all = co_await past_.count(std::move(everything), past_.oldest());
+      const auto all = co_await past_.count(std::move(everything), past_.start());
       if (!all) co_return all.error();
       if (*keys > *all / 2) co_return snapshot_costs_less();
     }
@@ -175,7 +214,9 @@ class ExcerptReader {
                       scope_.name);
     }
     if (scope_.may_name_namespace()) found.push_back(prefix + scope_.name + '/');
-    const auto is_of_definitions = [](const auto& each) { return each.ends_with(kDefinitions); };
+    const auto is_of_definitions = [](const auto& each) {
+      return each.ends_with(kDefinitionsFolder);
+    };
     if (path.resource() == scope_.name && std::ranges::any_of(named, is_of_definitions))
       found.push_back(prefix);
     return found;
@@ -188,14 +229,14 @@ class ExcerptReader {
     std::set<std::string_view> complete;
     std::set<std::string_view> resources;
     for (const auto& entry : past_.entries())
-      if (entry.revision <= past_.oldest()) complete.insert(entry.key);
+      if (entry.revision <= past_.start()) complete.insert(entry.key);
     for (const auto& entry : past_.entries()) {
       if (complete.insert(entry.key).second && entry.version != 1) keys.emplace(entry.key);
       const auto path = roots_.path_of(entry.key);
       if (!resources.insert(path.prefix).second) continue;
       if (const auto resource = path.resource(); resource.find('.') != std::string::npos) {
         const auto root = path.root.empty() ? path_prefix(entry.key, "", 1) : path.root;
-        keys.insert(fmt::format("{}{}{}", root, kDefinitions, resource));
+        keys.insert(fmt::format("{}{}{}", root, kDefinitionsFolder, resource));
       }
     }
     for (const auto& root : scanned_roots_) keys.insert(root + std::string(kDefaultNamespace));
@@ -226,7 +267,10 @@ class ExcerptReader {
   Task<Result<void>> add_identifying_keys() {
     etcd::GetOptions first{
         .range = etcd::KeyRange::all(), .limit = kIdentifyingKeys, .revision = past_.revision()};
-    co_return co_await past_.add_range(std::move(first));
+    auto done = co_await past_.add_range(std::move(first));
+    // For a user who may read only the scope, its keys have to do.
+    if (!done && done.error().code == ErrorCode::kPermissionDenied) done = {};
+    co_return done;
   }
 
   Result<SharedDatabase> finish(const snapshot::ExcerptFacts& facts) const {
@@ -245,11 +289,25 @@ class ExcerptReader {
 
   etcd::MemberConnections& cluster_;
   const KeyScope& scope_;
+  ExcerptMethod method_;
+  std::int64_t min_raft_index_;
   PastKeys past_;
   KubernetesRoots roots_;
   std::set<std::string> scanned_roots_{kUsualRoots.begin(), kUsualRoots.end()};
   bool has_usual_root_ = false;
 };
+
+Task<Result<SharedDatabase>> read_excerpt(etcd::MemberConnections& cluster, const KeyScope& scope,
+                                          ExcerptMethod method) {
+  const auto status = co_await read_status(cluster);
+  {
+    ExcerptReader reader(cluster, scope, method, status);
+    auto excerpt = co_await reader.read();
+    if (excerpt || !reader.has_skipped()) co_return excerpt;
+  }
+  ExcerptReader whole(cluster, scope, ExcerptMethod::kCheap, status);
+  co_return co_await whole.read();
+}
 
 // Where a mapped file cannot be deleted, the file must outlive its mapping.
 struct ReceivedSnapshot {
@@ -295,11 +353,15 @@ Task<Result<SharedDatabase>> read_whole_snapshot(etcd::MemberConnections& cluste
 Task<Result<SharedDatabase>> read_cluster_history(etcd::MemberConnections& cluster,
                                                   ClusterHistoryOptions options) {
   if (!options.scope.is_all()) {
-    ExcerptReader reader(cluster, options.scope);
-    auto excerpt = co_await reader.read();
+    const auto method = options.only_recent ? ExcerptMethod::kRecent : ExcerptMethod::kCheap;
+    auto excerpt = co_await read_excerpt(cluster, options.scope, method);
     if (excerpt) co_return excerpt;
   }
   auto whole = co_await read_whole_snapshot(cluster, options);
+  if (!whole && whole.error().code == ErrorCode::kPermissionDenied && !options.scope.is_all()) {
+    auto excerpt = co_await read_excerpt(cluster, options.scope, ExcerptMethod::kOnlyWay);
+    if (excerpt) co_return excerpt;
+  }
   if (!whole) co_return history_failure(whole.error());
   if ((*whole)->log.revision() >= options.min_revision) co_return whole;
   co_return Error{ErrorCode::kUnavailable,
@@ -309,7 +371,7 @@ Task<Result<SharedDatabase>> read_cluster_history(etcd::MemberConnections& clust
 Error history_failure(const Error& error) {
   std::string_view advice;
   if (error.code == ErrorCode::kPermissionDenied && error.cause != Cause::kLocal)
-    advice = ". This needs the root role";
+    advice = ". This needs the root role or, outside Kubernetes, the permission to read the prefix";
   if (error.code == ErrorCode::kResourceExhausted)
     advice = ". This needs a temporary snapshot, and --snapshot-dir selects another directory";
   return {error.code, fmt::format("{}: {}{}", kCannotRead, error.message, advice)};

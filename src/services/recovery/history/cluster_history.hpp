@@ -14,6 +14,9 @@ namespace etcdmon::recovery {
 
 struct ClusterHistoryOptions {
   KeyScope scope{};
+  /// The changes before the deletions in the scope may be skipped: see find_recent_start(). The
+  /// facts of the result say whether they were.
+  bool only_recent = false;
   std::int64_t min_revision = 0;      ///< a snapshot that ends earlier is an error
   std::filesystem::path directory{};  ///< for a snapshot; if it is not usable, the temporary one
   std::uint64_t min_free_space = 0;   ///< see SpaceRequest

@@ -1,6 +1,5 @@
-// recovery/history/history_reader.hpp: joins the history of a cluster from the cluster itself, the
-// saved files, and the monitor's backups and change log. All commands that look into the past
-// use it, so they cannot contradict each other.
+// recovery/history/history_reader.hpp: carries out the reads that plan_read() chooses, and joins
+// their results. All commands that look into the past use it, so they cannot contradict each other.
 #pragma once
 
 #include <cstdint>
@@ -11,12 +10,12 @@
 #include <set>
 #include <span>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "etcd/member_connections.hpp"
 #include "recovery/history/change_log_reader.hpp"
 #include "recovery/history/key_target.hpp"
+#include "recovery/history/read_plan.hpp"
 #include "recovery/history/saved_history.hpp"
 
 namespace etcdmon::recovery {
@@ -30,31 +29,71 @@ struct SearchEnd {
   std::vector<RevisionRange> gaps{};  ///< newer revisions that no source has
 };
 
-/// Reads only what it is asked to add. A file that cannot be used is named in a note, and the
-/// others are still read.
+/// A read never changes a history that was returned before: it makes a new one, which shares the
+/// files. A file that cannot be used is named in a note, and the others are still read.
 ///
 /// Threads:  the loop only; it blocks while it reads files.
-/// Lifetime: the monitor must outlive it.
-/// Errors:   kCancelled; those of ChangeLogReader.
+/// Lifetime: the monitor and the connections must outlive it.
+/// Errors:   kCancelled; those of Kv, read_cluster_history() and ChangeLogReader. For a timeline
+///           that is not stored, kOutOfRange, with the stored ones.
 class HistoryReader {
  public:
   struct Options {
+    SharedDatabase file{};  ///< if it is set, nothing else is read
+    /// Reads the timeline that the cluster had then, which a restore has ended. Printed commands
+    /// then have --history.
+    std::optional<WallTime> timeline{};
     std::filesystem::path saved_directory{};  ///< empty: the user has no home
-    KeyScope scope{};                         ///< about other keys, history() may be incomplete
+    KeyScope scope{};                         ///< about other keys, the history may be incomplete
     PrintedCommands commands{};
     Notes note{};
     Notes closing_note{};  ///< for the end of the output; it replaces an earlier one
     /// While a snapshot is received, or segments are read; with 0 and 0 afterwards.
     std::function<void(std::uint64_t done, std::uint64_t total)> on_progress{};
   };
+  /// Looks at history() after a read, and updates the findings in the need.
+  using Examine = std::function<Task<Result<void>>(const Read& done, Need& need)>;
 
-  HistoryReader(const MonitorData& monitor, Options options);
+  HistoryReader(const MonitorData& monitor, etcd::MemberConnections& cluster, Options options);
   HistoryReader(const HistoryReader&) = delete;
   HistoryReader& operator=(const HistoryReader&) = delete;
 
-  const KeyHistory& history() const { return history_; }
+  /// Reads until the need is met, or no source is left.
+  Task<Result<SharedHistory>> read(Need need, Examine examine = {});
+  /// The same for callers that cannot wait for the cluster: it ends where the plan would ask that.
+  Result<SharedHistory> read_files(const Need& need);
+  /// The keys as they were at `point`. For a time that the log has not reached, it waits for the
+  /// next segment only if `keys` changed within seconds of that time; other keys may then be some
+  /// seconds older. Errors: also kOutOfRange, with the usable times.
+  Task<Result<PastState>> state_at(backup::PointInTime point, KeysInQuestion keys);
+  /// After a read of Need::Kind::kState. Errors: kOutOfRange.
+  Result<SharedDatabase> state_at_revision(std::int64_t revision) const;
+  /// Goes through the change log where it has the revisions, and through snapshots elsewhere.
+  Result<SearchEnd> search_backwards(const BackwardSearch& search);
+  /// Adds to times() what the listed change log knows. `revisions`: sorted.
+  Result<void> read_times(std::span<const std::int64_t> revisions);
+
+  /// What was read so far.
+  SharedHistory history() const { return history_; }
+  Inventory inventory() const;
   const Options& options() const { return options_; }
   const RevisionTimes& times() const { return times_; }
+  /// Null: the monitor's files were not listed, or there are none. Valid until the next read.
+  const ChangeLogReader* change_log() const { return stored_.log.get(); }
+  /// After a read of Need::Kind::kRevert. Null: the history has to have the revert.
+  const SharedDatabase& revert_record() const { return revert_record_; }
+  /// Null: it reads the present timeline.
+  const backup::Timeline* timeline() const {
+    return stored_.log ? stored_.log->earlier() : nullptr;
+  }
+  /// The newest first. Empty if the monitor's files were not listed, and for an earlier timeline.
+  std::vector<backup::Timeline> earlier_timelines() const;
+  /// Null: the cluster's history was not read.
+  const SavedHistory* saved() const { return saved_ ? &*saved_ : nullptr; }
+  void set_saved(KeyHistory::Saved saved);
+
+  /// The history has only what the monitor has stored.
+  bool is_cluster_down() const { return cluster_.contact == Inventory::Contact::kDown; }
   /// False: a file that the question needs could not be read.
   bool is_complete() const { return problems_ == 0; }
   /// The opposite, but not if the user has no access to the files at all, for example without their
@@ -64,83 +103,29 @@ class HistoryReader {
   const std::vector<std::string>& doubts() const { return doubts_; }
   /// Whether it has found a configuration with backups.
   bool has_stored_files() const { return stored_.is_configured; }
-
-  // The history begins with one of these five.
-
-  /// Nothing else is read then.
-  void use_file(const SharedDatabase& file);
-  /// Errors: also those of Kv and read_cluster_history().
-  Task<Result<void>> use_cluster(etcd::MemberConnections& cluster);
-  /// For a user who may not take a snapshot: `keys` are some of the cluster's, without values.
-  void use_sample(const wire::RangeResponse& keys);
-  /// For a cluster that is down. Null: there is no backup.
-  Result<SharedDatabase> use_newest_backup();
-  /// Reads the timeline that the cluster had at `time`, which a restore has ended. Printed commands
-  /// then have --history. Errors: also kOutOfRange, with the stored ones.
-  Result<void> use_timeline(WallTime time);
-
-  /// After use_timeline(): adds what a snapshot at the end of the timeline would have had.
-  Result<void> add_end_of_timeline();
-  /// Null: it reads the present timeline.
-  const backup::Timeline* timeline() const {
-    return stored_.log ? stored_.log->earlier() : nullptr;
-  }
-  /// The newest first. Empty before change_log(), and after use_timeline().
-  std::vector<backup::Timeline> earlier_timelines() const;
-  /// The history has the answer already, so the monitor's files can only add times and choices.
-  void set_answered() { is_answered_ = true; }
-  /// Before change_log(): if the log ends before `time`, a monitor on this host is asked to store
-  /// its newest changes, since only they have exact times.
-  void need_times_until(WallTime time) { times_needed_until_ = time; }
-
-  /// After use_sample(), once the cluster has revealed its compaction.
-  void add_saved_files(std::int64_t compact_revision);
-  /// After use_cluster(). False: none was added.
-  bool add_saved_files(SavedFiles wanted);
-  /// Lists the monitor's backups and segments, once. nullptr: there are none.
-  Result<const ChangeLogReader*> change_log();
-  /// Reads the change log where it has the revisions, and the snapshots in history() elsewhere.
-  Result<SearchEnd> search_backwards(const BackwardSearch& search);
-  /// Only those that the cluster has compacted.
-  Result<void> add_changes(ChangeQuery query);
-  /// `revisions`: sorted.
-  Result<void> add_times(std::span<const std::int64_t> revisions);
-  /// The backups that may add something to history(), the newest first.
-  Result<std::vector<backup::BackupRecord>> unread_backups();
-  /// False: the limit for one command is reached, so it was not read.
-  Result<bool> add_backup(const backup::BackupRecord& record);
-
-  /// From the history, the change log or a backup. Errors: also kOutOfRange.
-  Result<SharedDatabase> state_at_revision(std::int64_t revision);
-  /// The keys as they were at `point`. Asks the cluster only if the change log does not have them.
-  /// For a time that the log has not reached, it waits for the next segment only if `keys` changed
-  /// within seconds of that time; other keys may then be some seconds older.
-  /// Errors: also kOutOfRange, with the usable times; those of use_cluster().
-  Task<Result<PastState>> state_at(etcd::MemberConnections& cluster, backup::PointInTime point,
-                                   KeysInQuestion keys);
-
-  /// Removes the line with the progress, before other output.
-  void clear_progress() const;
-  /// Null: the history has not begun with use_cluster().
-  const SavedHistory* saved() const { return saved_ ? &*saved_ : nullptr; }
-  void set_saved(KeyHistory::Saved saved) { history_.saved = std::move(saved); }
   /// Whether the change log is known to have `revision`, and the values that it has replaced.
   bool is_logged(std::int64_t revision) const;
-  /// After change_log(): whether a monitor is adding the cluster's changes to it.
+  /// Whether a monitor is adding the cluster's changes to the listed change log.
   bool is_capturing() const { return stored_.segment_interval.has_value(); }
   /// Sentences about the times that the change log covers, and its gaps. Empty: there is no log.
   std::vector<std::string> describe_coverage() const;
   /// A clause: why the monitor's files do not have what history() lacks, or how to read them.
-  std::string advice_for_older() const;
+  /// `revision`: the newest one that is wanted.
+  std::string advice_for_older(std::int64_t revision = kAllRevisions.last) const;
+  /// Removes the line with the progress, before other output.
+  void clear_progress() const;
 
  private:
   /// What limits the monitor's files to those of the cluster's present history.
   struct Cluster {
+    Inventory::Contact contact = Inventory::Contact::kNone;
+    std::optional<Error> outage{};
     std::optional<std::uint64_t> id{};
-    std::int64_t revision = 0;
-    std::int64_t compact_revision = 0;
+    std::int64_t revision = kAllRevisions.last;
+    std::int64_t compact_revision = kAllRevisions.last;
     std::function<bool(const snapshot::KeyLog&)> fits{};  ///< empty: the newest part decides
     KnownChanges known{};
+    SharedDatabase file{};  ///< its own history
   };
   struct Stored {
     bool is_listed = false;
@@ -149,39 +134,53 @@ class HistoryReader {
     bool was_given_up = false;  ///< they were optional, and could not be listed in time
     std::optional<Duration> segment_interval{};
     std::unique_ptr<ChangeLogReader> log{};
-    bool knows_present = false;  ///< set_present_history() was called
+    bool has_timeline = false;  ///< the log knows which one it reads
     std::set<std::string> read_backups{};
     std::uint64_t read_bytes = 0;
+    bool has_skipped_backups = false;
   };
+  enum class StoreRequest : std::uint8_t { kNotSent, kUnanswered, kDone };
 
-  Result<void> list_stored(Need need);
-  void add_part(KeyHistory::Part part);
+  Result<std::optional<Read>> next_read(const Need& need, std::span<const Read> done);
+  Task<Result<void>> ask_cluster(const Read& read, const Need& need);
+  Result<void> read_file(Read& read, const Need& need);
+  void change_history(const std::function<void(KeyHistory&)>& change);
   void report_problem(std::string_view clause);
-  const KeyHistory::Part* snapshot_before(std::int64_t revision) const;
-  Result<std::int64_t> search_snapshots(const BackwardSearch& search) const;
-  Task<Result<std::int64_t>> revision_after_log(etcd::MemberConnections& cluster, WallTime time,
-                                                const KeysInQuestion& keys);
-  Task<std::optional<RevisionRange>> find_changes_among(etcd::MemberConnections& cluster,
 
-                                                        RevisionRange revisions,
+  Task<Result<wire::RangeResponse>> read_any_key();
+  Task<Result<void>> sample_cluster(etcd::KeyRange own);
+  Task<Result<void>> read_cluster(bool only_recent);
+  void read_saved_files(SavedFiles wanted);
+  void read_saved_revert(std::uint64_t id);
+  Result<void> list_stored(Listing listing);
+  bool ask_to_store();
+  Result<void> select_present_timeline();
+  Result<void> select_earlier_timeline();
+  Result<void> read_end_of_timeline();
+  Result<void> read_newest_backup();
+  Result<void> read_changes(ChangeQuery query);
+  Result<void> read_backups(Read& read);
+  void add_part(KeyHistory::Part part);
+  bool can_read_backups() const;
+  std::optional<RevisionRange> awaited_revisions() const;
+
+  Task<Result<std::int64_t>> revision_after_log(WallTime time, const KeysInQuestion& keys);
+  Task<std::optional<RevisionRange>> find_changes_among(RevisionRange revisions,
                                                         const KeysInQuestion& keys);
   bool can_expect_segment(std::int64_t after) const;
 
   const MonitorData& monitor_;
+  etcd::MemberConnections& connections_;
   Options options_;
-  KeyHistory history_;
+  SharedHistory history_;
   RevisionTimes times_;
   std::optional<SavedHistory> saved_;
-  SharedDatabase fresh_;  ///< what use_cluster() has read
-  std::optional<Cluster> cluster_;
+  SharedDatabase revert_record_;
+  Cluster cluster_;
   Stored stored_;
-  bool is_answered_ = false;
-  WallTime times_needed_until_{};
+  StoreRequest store_request_ = StoreRequest::kNotSent;
   std::size_t problems_ = 0;
   std::vector<std::string> doubts_;
 };
-
-/// Whether the error of a request means that the cluster does not work.
-bool is_cluster_down(const Error& error);
 
 }  // namespace etcdmon::recovery

@@ -134,7 +134,7 @@ class MonitorWithOneSegment final : public MonitorData {
   Result<snapshot::MappedFile> map(const std::string& name) const override {
     return Error{ErrorCode::kNotFound, name};
   }
-  Result<std::optional<StoredFiles>> list(Need) const override { return std::nullopt; }
+  Result<std::optional<StoredFiles>> list(Listing) const override { return std::nullopt; }
   backup::HistoryFiles& files() const override { return files_; }
   void add_observed_times(RevisionTimes&) const override {}
 

@@ -138,16 +138,20 @@ bool KeyHistory::insert(Part part) {
 bool is_continuation(const snapshot::KeyLog& older, const snapshot::KeyLog& newer) {
   if (older.revision() > newer.revision() || older.compact_revision() > newer.compact_revision())
     return false;
-  // An excerpt knows nothing about other keys, or about a key after its last deletion.
-  const bool is_excerpt = snapshot::excerpt_facts_of(older).has_value();
-  std::unordered_map<std::string_view, std::int64_t> known_until;
+  // An excerpt knows nothing about other keys, about a key after its last deletion, or about the
+  // versions that it has skipped.
+  const auto excerpt = snapshot::excerpt_facts_of(older);
+  std::unordered_map<std::string_view, std::pair<std::int64_t, std::int64_t>> known;
   const auto add = [&](const snapshot::KeyEntry& entry) {
-    known_until[entry.key] = entry.is_deletion ? entry.revision : older.revision();
+    const auto first = std::min(entry.revision, excerpt->skipped_until);
+    known.try_emplace(entry.key, first, 0).first->second.second =
+        entry.is_deletion ? entry.revision : older.revision();
   };
-  if (is_excerpt && !older.visit(etcd::KeyRange::all(), add)) return false;
+  if (excerpt && !older.visit(etcd::KeyRange::all(), add)) return false;
   const EntryFilter is_known = [&](const snapshot::KeyEntry& entry) {
-    const auto found = known_until.find(entry.key);
-    return !is_excerpt || (found != known_until.end() && entry.revision <= found->second);
+    const auto found = known.find(entry.key);
+    return !excerpt || (found != known.end() && entry.revision >= found->second.first &&
+                        entry.revision <= found->second.second);
   };
   const auto before = fingerprints_in(older, newer.compact_revision(), older.revision(), is_known);
   const auto after = fingerprints_in(newer, newer.compact_revision(), older.revision(), is_known);

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -80,6 +81,8 @@ struct KeyHistory {
   const Part& part_of(std::string_view key) const;
   ValueSource source_of(std::string_view key) const;
 };
+/// It keeps its files open, so views of them are valid as long as it is held.
+using SharedHistory = std::shared_ptr<const KeyHistory>;
 
 /// Whether `newer` can be a later state of `older`. The cluster ID does not prove that: it is the
 /// same after a restore, and in clusters that were set up alike.

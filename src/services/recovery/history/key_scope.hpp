@@ -24,6 +24,8 @@ struct KeyScope {
     return !name.empty() &&
            (resource == "namespace" || resource == "namespaces" || resource == "ns");
   }
+  /// For a read that only asks for the revision. A user may be allowed to read only the scope.
+  std::string any_key() const { return word.empty() || !resource.empty() ? "/" : word; }
   etcd::KeyRange range() const {
     return resource.empty() ? etcd::KeyRange::prefix(word) : etcd::KeyRange::all();
   }

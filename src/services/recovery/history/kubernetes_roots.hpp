@@ -12,6 +12,10 @@
 
 namespace etcdmon::recovery {
 
+/// Below a root.
+inline constexpr std::string_view kDefinitionsFolder =
+    "apiextensions.k8s.io/customresourcedefinitions/";
+
 /// The parts of a key. Lifetime: has views of the key.
 struct ObjectPath {
   /// "/tenant/". Empty for the usual roots, which count as one: OpenShift uses two of them.

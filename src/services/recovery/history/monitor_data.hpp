@@ -33,7 +33,7 @@ struct StoragePolicy {
 };
 
 /// Whether a command can answer without the monitor's files. If so, it waits only seconds for them.
-enum class Need : std::uint8_t { kRequired, kOptional };
+enum class Listing : std::uint8_t { kRequired, kOptional };
 
 /// Threads: one; the calls block.
 /// Errors:  kCancelled: the user pressed Ctrl-C.
@@ -53,7 +53,7 @@ class MonitorData {
   /// Errors: also those of snapshot::map_database().
   virtual Result<snapshot::MappedFile> map(const std::string& name) const = 0;
   /// nullopt: no backups are configured.
-  virtual Result<std::optional<StoredFiles>> list(Need need) const = 0;
+  virtual Result<std::optional<StoredFiles>> list(Listing listing) const = 0;
   /// For backup::walk_segments() and backup::resolve(). Requires that list() has found files.
   virtual backup::HistoryFiles& files() const = 0;
   /// Lets a monitor on this host store its newest changes now. False: none has done so. Requires

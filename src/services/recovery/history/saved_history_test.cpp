@@ -21,7 +21,7 @@ class OnlyLocalFiles final : public MonitorData {
   Result<snapshot::MappedFile> map(const std::string& name) const override {
     return snapshot::MappedFile::open(name);
   }
-  Result<std::optional<StoredFiles>> list(Need) const override { return std::nullopt; }
+  Result<std::optional<StoredFiles>> list(Listing) const override { return std::nullopt; }
   backup::HistoryFiles& files() const override { std::abort(); }
   void add_observed_times(RevisionTimes&) const override {}
 };

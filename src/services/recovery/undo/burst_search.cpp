@@ -13,54 +13,58 @@ namespace etcdmon::recovery {
 namespace {
 
 constexpr std::chrono::hours kListedAtOnce{1};
-// Longer than the time between two status reports of a node.
-constexpr std::chrono::minutes kContextOfBursts{10};
 // Each takes about 150 bytes.
 constexpr std::size_t kMaxHeldChanges = 300'000;
 
-// A compaction may have taken the state at the end of the gap too. 0: no later one is stored.
-Result<std::int64_t> first_state_after(HistoryReader& reader, RevisionRange gap) {
-  auto first = kAllRevisions.last;
-  const auto consider = [&](std::int64_t compacted, std::int64_t revision) {
-    if (revision >= gap.last) first = std::min(first, std::max(compacted, gap.last));
-  };
-  for (const auto& part : reader.history().parts)
-    consider(part.file->log.compact_revision(), part.file->log.revision());
-  ETCDMON_TRY(const auto backups, reader.unread_backups());
-  for (const auto& each : backups) consider(each.compact_revision, each.revision);
-  return first == kAllRevisions.last ? 0 : first;
+Result<SharedDatabase> read_stored_state(HistoryReader& reader, std::int64_t revision) {
+  const auto read =
+      reader.read_files({.kind = Need::Kind::kState, .revisions = {revision, revision}});
+  return read ? reader.state_at_revision(revision) : read.error();
+}
+
+// The revisions of `period`, and at least some minutes on both sides.
+Result<RevisionRange> revisions_around(HistoryReader& reader, const Period& period) {
+  Need need{.kind = Need::Kind::kCoverage};
+  for (const auto& end : {period.from, period.to})
+    if (end && end->time) need.exact_times_until = *end->time;
+  if (const auto listed = reader.read_files(need); !listed) return listed.error();
+  const auto stored = reader.inventory().stored;
+  auto revisions = kAllRevisions;
+  if (period.from) revisions.first = stored.around(*period.from, kContextOfBursts).first;
+  if (period.to) revisions.last = stored.around(*period.to, kContextOfBursts).last;
+  return revisions;
 }
 
 // nullopt: the keys are the same on both sides, or one side is not stored.
 Result<std::optional<Burst>> burst_in_gap(HistoryReader& reader, const KeyTarget& target,
                                           RevisionRange gap) {
-  ETCDMON_TRY(const auto end, first_state_after(reader, gap));
+  // A compaction may have taken the state at the end of the gap too.
+  const auto end = reader.inventory().first_state_from(gap.last);
   if (end == 0) return std::nullopt;
-  const auto before = reader.state_at_revision(gap.first - 1);
-  const auto after = before ? reader.state_at_revision(end) : before;
+  const auto before = read_stored_state(reader, gap.first - 1);
+  const auto after = before ? read_stored_state(reader, end) : before;
   if (!after && after.error().code != ErrorCode::kOutOfRange) return after.error();
   if (!after) return std::nullopt;
   return BurstFinder::between((*before)->log, (*after)->log, target);
 }
 
 // A restored cluster has the last changes from before the restore too, but not their exact times.
-Result<void> cut_at_restore(HistoryReader& reader, BurstFinder& finder) {
-  ETCDMON_TRY(const auto* const log, reader.change_log());
-  if (log == nullptr) return {};
+void cut_at_restore(const HistoryReader& reader, BurstFinder& finder) {
+  const auto* const log = reader.change_log();
+  if (log == nullptr) return;
   const auto own = log->stretches();
   const backup::Stretch* before = nullptr;
   for (const auto& each : log->catalogue().coverage().stretches) {
     if (!own.empty() && &each == own.front()) break;
     before = &each;
   }
-  if (before == nullptr) return {};
+  if (before == nullptr) return;
   std::vector<std::int64_t> compactions;
-  for (const auto& part : reader.history().parts)
-    compactions.push_back(part.file->log.compact_revision());
+  const auto history = reader.history();
+  for (const auto& part : history->parts) compactions.push_back(part.file->log.compact_revision());
   const auto first_seen = own.empty() ? kAllRevisions.last : own.front()->first;
   for (const auto revision : possible_restore_points(*before, first_seen, compactions))
     finder.cut_after(revision);
-  return {};
 }
 
 /// Decides when the search has gone far enough back to list what it has passed.
@@ -75,7 +79,7 @@ class BurstSearcher {
 
   Result<BurstSearchEnd> run(HistoryReader& reader) {
     ETCDMON_TRY(const auto revisions, revisions_around(reader, period_));
-    if (const auto cut = cut_at_restore(reader, finder_); !cut) return cut.error();
+    cut_at_restore(reader, finder_);
     const auto add = [this](const snapshot::KeyEntry& entry,
                             const std::optional<ChangeTime>& time) {
       finder_.add(entry, time, limits_.place(entry.revision, time));
@@ -200,15 +204,6 @@ Placement Period::place(std::int64_t revision, const std::optional<ChangeTime>& 
   return may_be_before || may_be_after ? Placement::kUncertain : Placement::kInside;
 }
 
-Result<RevisionRange> revisions_around(HistoryReader& reader, const Period& period) {
-  ETCDMON_TRY(const auto* const log, reader.change_log());
-  auto revisions = kAllRevisions;
-  if (log == nullptr) return revisions;
-  if (period.from) revisions.first = log->around(*period.from, kContextOfBursts).first;
-  if (period.to) revisions.last = log->around(*period.to, kContextOfBursts).last;
-  return revisions;
-}
-
 std::set<std::int64_t> possible_restore_points(const backup::Stretch& before,
                                                std::int64_t first_seen,
                                                const std::vector<std::int64_t>& compactions) {
@@ -225,8 +220,6 @@ std::set<std::int64_t> possible_restore_points(const backup::Stretch& before,
 Result<BurstSearchEnd> search_bursts(
     HistoryReader& reader, const KeyTarget& target, const Period& period,
     const std::function<bool(const std::vector<Burst>&)>& on_bursts) {
-  for (const auto& end : {period.from, period.to})
-    if (end && end->time) reader.need_times_until(*end->time);
   return BurstSearcher(target, period, period, on_bursts).run(reader);
 }
 

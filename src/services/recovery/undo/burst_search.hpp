@@ -24,9 +24,6 @@ struct Period {
   Placement place(std::int64_t revision, const std::optional<ChangeTime>& time) const;
 };
 
-/// The revisions of `period`, and at least some minutes on both sides.
-Result<RevisionRange> revisions_around(HistoryReader& reader, const Period& period);
-
 /// The revisions to which a restore may have returned, since nothing records that. `before`: the
 /// end of the log before the restore; `first_seen`: where the log continued; `compactions`: of the
 /// snapshots of the restored cluster.
@@ -47,7 +44,7 @@ struct BurstSearchEnd {
 /// ends; false ends the search.
 /// Without `period.from`, it ends with the first hour that has any.
 /// What has changed in a gap of the history is one burst, if the states around it are stored.
-/// `reader`: its history has begun. Errors: those of the reader.
+/// `reader`: it has read the present, or has an earlier timeline. Errors: those of the reader.
 Result<BurstSearchEnd> search_bursts(
     HistoryReader& reader, const KeyTarget& target, const Period& period,
     const std::function<bool(const std::vector<Burst>&)>& on_bursts);

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/go_text.hpp"
+#include "base/key_prefix.hpp"
 #include "etcd/range_pages.hpp"
 #include "recovery/undo/dependents.hpp"
 #include "recovery/undo/write_order.hpp"
@@ -171,7 +172,8 @@ Task<Result<bool>> remove_used_encryptions(etcd::MemberConnections& context, std
 
 // One value that the API server cannot decrypt makes every list of its resource fail. Keys are
 // configured for each resource, and the lack of encryption is a provider too.
-Task<Result<void>> block_unknown_encryptions(etcd::MemberConnections& context, UndeletePlan& plan) {
+Task<Result<void>> block_unknown_encryptions(etcd::MemberConnections& context,
+                                             const KubernetesRoots& roots, UndeletePlan& plan) {
   std::map<std::string_view, std::set<std::string>> unknown;
   for (const auto& write : plan.writes) {
     if (write.is_kubernetes() && !write.path().prefix.empty())
@@ -181,7 +183,16 @@ Task<Result<void>> block_unknown_encryptions(etcd::MemberConnections& context, U
     const auto has_values =
         co_await remove_used_encryptions(context, std::string(resource), encryptions);
     if (!has_values) co_return has_values.error();
-    if (!*has_values) encryptions.erase(std::string());
+    if (*has_values) continue;
+    encryptions.erase(std::string());
+    if (encryptions.empty()) continue;
+    // An API server that encrypts namespaces usually has the same keys for all resources.
+    const auto root = roots.path_of(resource).root;
+    auto namespaces =
+        std::string(root.empty() ? path_prefix(resource, "", 1) : root) + "namespaces/";
+    const auto checked =
+        co_await remove_used_encryptions(context, std::move(namespaces), encryptions);
+    if (!checked) co_return checked.error();
   }
   plan.block([&unknown](const PlannedWrite& write) -> std::string {
     const auto encryption = encryption_of(write.entry.value);
@@ -395,7 +406,7 @@ Task<Result<void>> check_objects(etcd::MemberConnections& context, const KeyHist
   const auto related = RelatedObjects::find(history, selection.revision, plan);
   if (!related) co_return related.error();
   auto done = co_await add_definitions(context, *related, selection.roots, plan);
-  if (done) done = co_await block_unknown_encryptions(context, plan);
+  if (done) done = co_await block_unknown_encryptions(context, selection.roots, plan);
   if (done) done = co_await block_orphans(context, *related, plan);
   std::set<std::string> services;
   for (const auto& write : plan.writes) {
@@ -409,9 +420,7 @@ Task<Result<void>> check_objects(etcd::MemberConnections& context, const KeyHist
   if (!plan.has_kubernetes_objects()) co_return done;
   order_writes(plan, related->has_controllers());
   plan.releases = doubtful_releases(plan.writes);
-  plan.notes.emplace_back(
-      "Not recoverable: the data in volumes with the reclaim policy Delete, and anything outside "
-      "the cluster, such as load balancers.");
+  plan.note_external_data();
   co_return done;
 }
 

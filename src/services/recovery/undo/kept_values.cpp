@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "base/printable_text.hpp"
+#include "os/temporary_file.hpp"
 #include "recovery/undo/cluster_checks.hpp"
 #include "recovery/undo/dependents.hpp"
 
@@ -22,7 +23,8 @@ using KeptKeys = std::map<std::string_view, std::int64_t>;
 
 Result<KeptKeys> deleted_keys_to_keep(const HistoryReader& reader, const KeyTarget& target,
                                       const DeletedKeys& deleted) {
-  const auto& history = reader.history();
+  const auto held = reader.history();
+  const auto& history = *held;
   const auto& cluster = history.newest();
   const auto is_only_in_cluster = [&](const Candidate& key, std::int64_t gone_at) {
     return &history.part_of(key.key) == &history.parts.back() && !reader.is_logged(gone_at);
@@ -77,7 +79,7 @@ void remove_contained_files(const HistoryReader& reader, const std::string& path
   for (const auto& each : entries) saved.emplace(each.revision, each.key, each.value);
   for (const auto& other : others) {
     bool is_contained =
-        other->log.compact_revision() == reader.history().newest().compact_revision();
+        other->log.compact_revision() == reader.history()->newest().compact_revision();
     const auto done = other->log.visit(etcd::KeyRange::all(), [&](const snapshot::KeyEntry& each) {
       is_contained = is_contained && saved.contains({each.revision, each.key, each.value});
     });
@@ -96,7 +98,7 @@ void warn_of_unsaved_values(const HistoryReader& reader, const Error& error) {
 // Returns the path of the file; empty: it could not be written.
 Task<std::string> save_keys(HistoryReader& reader, SavedHistory::Kind kind, Result<KeptKeys> kept,
                             etcd::KeyRange whole_range) {
-  const auto& cluster = reader.history().newest().base();
+  const auto& cluster = reader.history()->newest().base();
   std::vector<snapshot::KeyEntry> entries;
   const auto collect = [&](const snapshot::KeyEntry& entry) {
     const auto found = kept->find(entry.key);
@@ -141,7 +143,7 @@ Task<std::string> save_record(const HistoryReader& reader, const RevertRecord& r
   constexpr auto kKind = SavedHistory::Kind::kReplaced;
   const auto id = record.id();
   if (auto known = reader.saved()->path_of(kKind, id.checksum); !known.empty()) co_return known;
-  const auto& cluster = reader.history().newest().base();
+  const auto& cluster = reader.history()->newest().base();
   // Without a whole range, other commands do not mistake it for a state of the cluster.
   snapshot::ExcerptFacts facts{
       .revision = id.last(),
@@ -155,12 +157,12 @@ Task<std::string> save_record(const HistoryReader& reader, const RevertRecord& r
 
 // Whether the change log has the replaced values, and is getting the writes.
 bool is_record_logged(HistoryReader& reader, const RevertRecord& record) {
-  reader.set_answered();
-  if (!reader.change_log() || !reader.is_capturing()) return false;
+  const auto listed = reader.read_files({.kind = Need::Kind::kCoverage, .is_optional = true});
+  if (!listed || !reader.is_capturing()) return false;
   std::int64_t newest = 0;
   for (const auto& each : record.writes)
     if (each.before) newest = std::max(newest, each.before->revision);
-  return reader.is_logged(newest) || reader.is_logged(reader.history().newest().revision());
+  return reader.is_logged(newest) || reader.is_logged(reader.history()->newest().revision());
 }
 
 struct FileOfValues {
@@ -280,13 +282,14 @@ Task<> keep_deleted_values(HistoryReader& reader, const KeyTarget& target,
 
 Task<> keep_deleted_values(HistoryReader& reader, const KeyTarget& target) {
   if (reader.saved() == nullptr) co_return;
-  const auto deleted = DeletedKeys::find(reader.history(), target, reader.times());
+  const auto history = reader.history();
+  const auto deleted = DeletedKeys::find(*history, target, reader.times());
   if (deleted) co_await keep_deleted_values(reader, target, *deleted);
 }
 
 Task<> keep_reverted_keys(HistoryReader& reader, const KeyTarget& target, const RevertPlan& plan) {
   if (reader.saved() == nullptr || plan.writes.empty()) co_return;
-  const auto& cluster = reader.history().newest();
+  const auto& cluster = reader.history()->newest();
   const auto keys = target.keys();
   Result<KeptKeys> kept = KeptKeys();
   bool is_whole = !keys.filter;
@@ -314,7 +317,7 @@ Task<> keep_undone_record(HistoryReader& reader, const RevertRecord& record) {
 }
 
 Task<> keep_only_record(HistoryReader& reader, const RevertRecord& record, bool is_complete) {
-  const auto earlier = reader.history().saved;
+  const auto earlier = reader.history()->saved;
   if (reader.saved() == nullptr || earlier.has_failed) co_return;
   std::string path;
   if (!record.writes.empty() && !is_record_logged(reader, record)) {
@@ -328,25 +331,28 @@ Task<> keep_only_record(HistoryReader& reader, const RevertRecord& record, bool 
   if (!path.empty()) note_replaced_values(reader, path);
 }
 
-Result<SharedDatabase> open_revert_record(HistoryReader& reader, const RevertId& id) {
-  if (id.first() > reader.history().newest().compact_revision()) return SharedDatabase();
-  const auto path = reader.saved()->path_of(SavedHistory::Kind::kReplaced, id.checksum);
-  if (!path.empty()) {
-    auto file = reader.saved()->open(path);
-    if (file) return file;
-    reader.options().note("Warning: a saved file is not used: " + file.error().message);
+Result<void> save_patches(const RevertPlan& plan) {
+  for (const auto& object : plan.objects) {
+    for (const auto& [path, text] : object.files) {
+      if (const auto made = make_saved_directory(path.parent_path()); !made)
+        return with_context(made.error(), "cannot save a patch without --snapshot-dir");
+      if (const auto error = os::write_atomically(path, text)) {
+        return Error{ErrorCode::kUnavailable,
+                     fmt::format("cannot write {}: {}; --snapshot-dir selects another directory",
+                                 path.string(), error.message())};
+      }
+    }
   }
-  const auto added = reader.add_changes({{id.first() - 1, id.last()}, NeededChanges::kAll});
-  if (!added) return added.error();
-  return SharedDatabase();
+  return {};
 }
 
 Task<> remove_restored_values(etcd::MemberConnections& cluster, const HistoryReader& reader,
                               const Selection& selection, const UndeletePlan& plan) {
   if (reader.saved() == nullptr) co_return;
   // Without the secret key, this run's own file cannot be opened.
-  const auto& own = reader.history().saved;
-  std::vector<FileOfValues> files{{own.path, &reader.history().newest().base()}};
+  const auto history = reader.history();
+  const auto& own = history->saved;
+  std::vector<FileOfValues> files{{own.path, &reader.history()->newest().base()}};
   for (std::size_t i = 0; i < own.keys.size(); ++i)
     files[0].keys.emplace(own.keys[i], own.last_revisions[i]);
   const auto others = reader.saved()->open_deleted_values(own.path);

@@ -23,13 +23,14 @@ Task<> keep_undone_record(HistoryReader& reader, const RevertRecord& record);
 /// After either of them has written: saves what undoes `record`, unless the change log has it.
 /// `is_complete`: the file from before the writes is no longer needed.
 Task<> keep_only_record(HistoryReader& reader, const RevertRecord& record, bool is_complete);
-/// If etcd has compacted the revert: its file, or else null, with the change log added to the
-/// reader. Errors: those of HistoryReader.
-Result<SharedDatabase> open_revert_record(HistoryReader& reader, const RevertId& id);
 
 /// After `undelete`: in the files with keys of the selection, leaves only the values that did not
 /// come back, and removes a file that has none. Cost: the names of their keys.
 Task<> remove_restored_values(etcd::MemberConnections& cluster, const HistoryReader& reader,
                               const Selection& selection, const UndeletePlan& plan);
+
+/// Writes the files that the printed `kubectl patch` commands read, whatever the reader has read.
+/// Errors: kUnavailable; those of make_saved_directory().
+Result<void> save_patches(const RevertPlan& plan);
 
 }  // namespace etcdmon::recovery

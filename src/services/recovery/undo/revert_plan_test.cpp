@@ -176,8 +176,8 @@ TEST(RevertPlan, ALongPlanNamesEveryFolder) {
       revert.writes.push_back({.entry = {.key = key}});
       undelete.writes.push_back({.entry = {.key = key}});
     }
-    for (const auto& lines :
-         {describe(revert, each.target, 3), describe(undelete, each.target, 3)}) {
+    for (const auto& lines : {describe(revert, each.target, 3),
+                              describe(undelete, each.target, PlanStage::kQuestion, 3)}) {
       EXPECT_EQ(lines.size(), 6 + each.folders) << each.pattern;
       EXPECT_EQ(lines.back(), each.last_line);
     }

@@ -1,6 +1,7 @@
 #include "recovery/undo/undelete_plan.hpp"
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 #include <fmt/format.h>
@@ -162,6 +163,31 @@ void UndeletePlan::leave_out_orphans(const KeyHistory& history) {
   for (bool changed = true; changed;) changed = std::erase_if(writes, leave_out) > 0;
 }
 
+void UndeletePlan::note_external_data() {
+  bool has_volumes = false;
+  bool has_balancers = false;
+  for (const auto& write : writes) {
+    if (!write.is_kubernetes()) continue;
+    const auto resource = write.path().resource();
+    const auto is_node_port = [](const std::string& each) { return each.starts_with("node port"); };
+    const bool may_be_exposed =
+        !write.object() || std::ranges::any_of(write.object()->allocations, is_node_port);
+    has_volumes = has_volumes || resource.starts_with("persistentvolume");
+    has_balancers =
+        has_balancers || resource == "ingresses" || (resource == "services" && may_be_exposed);
+  }
+  if (has_volumes)
+    notes.emplace_back("Not recoverable: the data in volumes with the reclaim policy Delete.");
+  if (has_balancers)
+    notes.emplace_back("Load balancers are created again, and may get other addresses.");
+}
+
+std::chrono::seconds UndeletePlan::total_pause() const {
+  std::chrono::seconds total{};
+  for (const auto& each : pauses) total += each.second;
+  return total;
+}
+
 std::size_t UndeletePlan::count(LeftOutKey::Kind kind) const {
   return static_cast<std::size_t>(std::ranges::count(left_out, kind, &LeftOutKey::kind));
 }
@@ -182,12 +208,12 @@ void append_limited(std::vector<std::string>& lines, std::size_t count, std::siz
 }
 
 void append_left_out(std::vector<std::string>& lines, const std::vector<LeftOutKey>& left_out,
-                     std::size_t max_keys) {
+                     std::size_t max_keys, std::string_view verb) {
   std::map<std::string_view, std::vector<const LeftOutKey*>> by_reason;
   for (const auto& each : left_out) by_reason[each.reason].push_back(&each);
   for (const auto& group : by_reason) {
     auto keys = group.second;
-    lines.push_back(fmt::format("Will not write {}. {}:", key_count(keys.size()), group.first));
+    lines.push_back(fmt::format("{} {}. {}:", verb, key_count(keys.size()), group.first));
     const auto share_command = [](const LeftOutKey* a, const LeftOutKey* b) {
       return !a->command.empty() && a->command == b->command;
     };
@@ -223,9 +249,11 @@ void append_folders(std::vector<std::string>& lines, const std::vector<PlannedWr
 }
 
 std::vector<std::string> describe(const UndeletePlan& plan, std::string_view target,
-                                  std::size_t max_keys) {
+                                  PlanStage stage, std::size_t max_keys) {
+  if (stage == PlanStage::kDryRun) max_keys = std::numeric_limits<std::size_t>::max();
+  const bool is_done = stage == PlanStage::kResult;
   std::vector<std::string> lines;
-  if (!plan.writes.empty())
+  if (!plan.writes.empty() && !is_done)
     lines.push_back(fmt::format("Will write {}:", key_count(plan.writes.size())));
   append_limited(lines, plan.writes.size(), max_keys, [&plan](std::size_t i) {
     const auto& entry = plan.writes[i].entry;
@@ -233,9 +261,23 @@ std::vector<std::string> describe(const UndeletePlan& plan, std::string_view tar
                        human_bytes(entry.value.size()), entry.revision);
   });
   append_folders(lines, plan.writes, target, max_keys);
-  append_left_out(lines, plan.left_out, max_keys);
-  if (plan.existing > 0)
-    lines.push_back(fmt::format("Will not overwrite {} in the cluster.", key_count(plan.existing)));
+  std::vector<LeftOutKey> listed;
+  std::map<std::string_view, std::size_t> skipped;
+  for (const auto& each : plan.left_out) {
+    if (each.kind == LeftOutKey::Kind::kIntended && stage != PlanStage::kDryRun) {
+      ++skipped[each.reason];
+    } else {
+      listed.push_back(each);
+    }
+  }
+  append_left_out(lines, listed, max_keys, is_done ? "Did not write" : "Will not write");
+  for (const auto& [reason, count] : skipped)
+    lines.push_back(
+        fmt::format("{} {}. {}.", is_done ? "Skipped" : "Will skip", key_count(count), reason));
+  if (plan.existing > 0) {
+    lines.push_back(fmt::format("{} not overwrite {} in the cluster.", is_done ? "Did" : "Will",
+                                key_count(plan.existing)));
+  }
   if (!plan.different.empty()) {
     lines.push_back(fmt::format("The value differs for {}. These commands print the old values:",
                                 key_count(plan.different.size())));

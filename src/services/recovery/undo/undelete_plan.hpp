@@ -86,9 +86,12 @@ struct UndeletePlan {
   /// Leaves out the objects that the garbage collector would delete, as all their owners are
   /// absent.
   void leave_out_orphans(const KeyHistory& history);
+  /// Adds a note about the volumes and load balancers that the written objects may have had.
+  void note_external_data();
 
   std::size_t count(LeftOutKey::Kind kind) const;
   bool has_kubernetes_objects() const;
+  std::chrono::seconds total_pause() const;
 };
 
 /// The command that prints `old`.
@@ -110,10 +113,17 @@ void append_folders(std::vector<std::string>& lines, const std::vector<PlannedWr
                     std::string_view target, std::size_t max_keys);
 /// Appends the keys or their commands, grouped by reason.
 void append_left_out(std::vector<std::string>& lines, const std::vector<LeftOutKey>& left_out,
-                     std::size_t max_keys);
+                     std::size_t max_keys, std::string_view verb = "Will not write");
 
-/// For people. Each list has at most `max_keys` keys, except for that of the different keys.
+enum class PlanStage : std::uint8_t {
+  kDryRun,  ///< lists every key
+  kQuestion,
+  kResult,  ///< the lines follow the one that counts the written keys
+};
+
+/// For people. Apart from a dry run, it shortens lists to `max_keys`, and only counts the keys that
+/// need no writing.
 std::vector<std::string> describe(const UndeletePlan& plan, std::string_view target,
-                                  std::size_t max_keys);
+                                  PlanStage stage, std::size_t max_keys = 30);
 
 }  // namespace etcdmon::recovery

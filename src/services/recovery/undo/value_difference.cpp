@@ -9,6 +9,8 @@
 #include "base/go_text.hpp"
 #include "base/printable_text.hpp"
 #include "recovery/detail/managed_fields.hpp"
+#include "recovery/history/stored_object.hpp"
+#include "snapshot/kubernetes.hpp"
 
 namespace etcdmon::recovery {
 
@@ -73,6 +75,42 @@ void add_different_fields(const std::string& name, const nlohmann::json& from,
                               from_to(text(from), text(to), false)));
 }
 
+// NOLINTNEXTLINE(misc-no-recursion): parse_compared() limits the depth
+void add_changed_names(const std::string& name, const nlohmann::json& from,
+                       const nlohmann::json& to, Differences& found) {
+  if (from == to) return;
+  const auto has_members = [](const nlohmann::json& each) {
+    return each.is_object() || each.is_null();
+  };
+  const auto before = found.size();
+  if (has_members(from) && has_members(to)) {
+    std::set<std::string> members;
+    for (const auto* const object : {&from, &to})
+      for (const auto& item : object->items()) members.insert(item.key());
+    for (const auto& each : members)
+      add_changed_names(name_of_member(name, each), member_of(from, each), member_of(to, each),
+                        found);
+  } else if (from.is_array() && to.is_array() && from.size() == to.size()) {
+    for (std::size_t i = 0; i < from.size(); ++i)
+      add_changed_names(name_of_item(name, i), from[i], to[i], found);
+  }
+  if (found.size() == before) found.push_back(name);
+}
+
+// Null: not an object of Kubernetes.
+nlohmann::json fields_to_compare(std::string_view value) {
+  auto object = parse_compared(snapshot::kubernetes_json(value).value_or(""));
+  if (!member_of(object, "metadata").is_object()) return nullptr;
+  auto& metadata = object["metadata"];
+  for (const auto* const name : {"managedFields", "resourceVersion", "generation"})
+    metadata.erase(name);
+  if (member_of(metadata, "annotations").is_object()) {
+    metadata["annotations"].erase(std::string(kLastAppliedAnnotation));
+    if (metadata["annotations"].empty()) metadata.erase("annotations");
+  }
+  return object;
+}
+
 std::vector<std::string_view> lines_in(std::string_view text) {
   std::vector<std::string_view> lines;
   while (!text.empty()) {
@@ -112,6 +150,14 @@ bool has_several_lines(std::string_view value) {
 }
 
 }  // namespace
+
+std::vector<std::string> changed_fields(std::string_view from, std::string_view to) {
+  Differences found;
+  const auto first = fields_to_compare(from);
+  const auto second = first.is_object() ? fields_to_compare(to) : nlohmann::json();
+  if (second.is_object()) add_changed_names("", first, second, found);
+  return found;
+}
 
 std::vector<std::string> describe_value_change(std::optional<std::string_view> from,
                                                std::optional<std::string_view> to) {

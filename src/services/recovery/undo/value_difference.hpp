@@ -13,4 +13,8 @@ namespace etcdmon::recovery {
 std::vector<std::string> describe_value_change(std::optional<std::string_view> from,
                                                std::optional<std::string_view> to);
 
+/// The names of the fields in which two versions of a Kubernetes object differ, without those that
+/// only record the write. Empty also if a version cannot be decoded.
+std::vector<std::string> changed_fields(std::string_view from, std::string_view to);
+
 }  // namespace etcdmon::recovery

@@ -112,13 +112,6 @@ void add_pauses(UndeletePlan& plan, const std::vector<WriteTurn>& turns) {
     if (stage_begin == 0 || turns[i].pause.count() == 0) continue;
     plan.pauses[stage_begin] = std::max(plan.pauses[stage_begin], turns[i].pause);
   }
-  std::chrono::seconds total{};
-  for (const auto& each : plan.pauses) total += each.second;
-  if (total.count() > 0) {
-    plan.notes.push_back(fmt::format(
-        "Writing pauses for {} s in total, so that Kubernetes sees owners before their dependents.",
-        total.count()));
-  }
   if (may_be_collected) plan.recheck_after = kWatchDelay;
 }
 
