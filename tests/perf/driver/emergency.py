@@ -2,6 +2,7 @@
 
 import base64
 import hashlib
+import http.client
 import json
 import os
 import shutil
@@ -21,7 +22,7 @@ from .measuring import Spread, ratios, scratch
 from .report import Section
 
 OTHER_VALUE_BYTES = 10_000
-SMALL_KEYS, OBJECTS = 60_000, 4_000
+SMALL_KEYS, OBJECTS, OTHER_WRITES = 60_000, 4_000, 30_000
 Pairs = List[Tuple[str, str]]
 
 
@@ -66,13 +67,13 @@ def put_all(cluster: etcds.Cluster, pairs: Pairs) -> None:
             response.read()
 
 
-def undo(cluster: etcds.Cluster, prefix: str, home: Path) -> float:
-    """Deletes the keys, and returns how long `undelete` takes to bring them back."""
+def undo(cluster: etcds.Cluster, prefix: str, home: Path, name: str = "") -> float:
+    """Deletes the keys, and returns how long `undelete` takes to bring them back. `name`: its arguments, instead of the prefix."""
     def digest() -> bytes:
         return hashlib.sha256(cluster.ctl("get", "--prefix", prefix).encode()).digest()
     before = digest()
     cluster.ctl("del", "--prefix", prefix)
-    seconds = cost_of(ours(cluster, "undelete", prefix, "--yes"), HOME=str(home), XDG_STATE_HOME=str(home)).seconds
+    seconds = cost_of(ours(cluster, "undelete", *(name.split() or [prefix]), "--yes"), HOME=str(home), XDG_STATE_HOME=str(home)).seconds
     if digest() != before:
         raise OSError(f"`undelete {prefix}` did not bring the keys back")
     return seconds
@@ -117,6 +118,32 @@ def measure_objects(section: Section, objects: etcds.Cluster, plain: etcds.Clust
         return seconds
     add_ratio(section, f"`ctl undelete` of {count:,} Kubernetes objects, time ÷ that for plain values of their size", 2, rounds,
               lambda: first_undo(objects, "/registry/"), lambda: first_undo(plain, "/settings/"))
+
+
+def write_one_by_one(cluster: etcds.Cluster, count: int) -> None:
+    """Each write has a revision of its own, as with ordinary clients."""
+    connection = http.client.HTTPConnection(cluster.url("m1").removeprefix("http://"))
+    for number in range(count):
+        key, value = (base64.b64encode(part).decode() for part in (b"/other/%06d" % number, os.urandom(OTHER_VALUE_BYTES)))
+        connection.request("POST", "/v3/kv/put", json.dumps({"key": key, "value": value}))
+        response = connection.getresponse()
+        if response.read() and response.status != 200:
+            raise OSError(f"etcd refused a write with status {response.status}")
+    connection.close()
+
+
+def measure_busy(section: Section, busy: etcds.Cluster, quiet: etcds.Cluster, writes: int, rounds: int) -> None:
+    for cluster in (busy, quiet):
+        put_all(cluster, [(f"/registry/{key}", value) for key, value in kubernetes_objects(rounds)])
+        cluster.ctl("compaction", "--physical", str(json.loads(cluster.ctl("get", "x", "-w=json"))["header"]["revision"]))
+    write_one_by_one(busy, writes)
+    after = f"after {writes:,} other writes, time ÷ that on a quiet cluster"
+    add_ratio(section, f"`ctl undelete` of 10 keys {after}", 2, rounds, lambda: small_undos(busy, 1)[0], lambda: small_undos(quiet, 1)[0])
+
+    def one_object(cluster: etcds.Cluster, number: int) -> float:
+        with scratch() as home:
+            return undo(cluster, f"/registry/example.com/widgets/shop/w{number}", Path(home), f"widget.example.com/w{number} -n shop")
+    add_pairs(section, f"`ctl undelete` of one Kubernetes object {after}", 3, [(one_object(busy, each), one_object(quiet, each)) for each in range(rounds)])
 
 
 def measure_reads(section: Section, cluster: etcds.Cluster, keys: int, rounds: int) -> None:
@@ -169,12 +196,19 @@ def measure(quick: bool) -> Section:
         f"Whole processes with default flags, in turn with their reference, on etcd {version.name}. Files are in the page cache, and output is discarded.\n\n"
         "- Each undo follows its deletion at once, so etcd still has the revisions. The restored values are compared with the deleted ones.\n"
         "- Only the undos of a day share their saved history. They restore 10 keys each, beside the other keys.\n"
+        "- The other writes have 10 kB each, and follow the last compaction. The quiet cluster was compacted too, and neither one syncs its disk.\n"
         "- The Kubernetes objects are custom resources of 3 kB in JSON. The keys of `du` and `diff` have values of 100 bytes.\n"
         "- The frozen member is a follower of three that is suspended with SIGSTOP, so its host still accepts connections.\n"
         f"- The backup has the {megabytes} MB of other keys. Its SHA-256 is that of `openssl dgst`. User CPU includes child processes.", quick=quick)
     with scratch() as top:
         def cluster(members: int = 1) -> etcds.Cluster:
             return etcds.Cluster(version, Path(tempfile.mkdtemp(dir=top)), members)
+
+        def unsynced() -> etcds.Cluster:
+            return etcds.Cluster(version, Path(tempfile.mkdtemp(dir=top)), 1, flags=["--unsafe-no-fsync"])
+
+        with unsynced() as busy, unsynced() as quiet:
+            measure_busy(section, busy, quiet, OTHER_WRITES // share, rounds)
 
         with cluster() as large:
             fill(large, megabytes * 1_000_000 // OTHER_VALUE_BYTES, OTHER_VALUE_BYTES)
