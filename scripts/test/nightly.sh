@@ -181,6 +181,7 @@ run_part() {
       scripts/fetch/get-etcd-3.5.sh
       build_program
       /usr/bin/python3 -B tests/matrix/undelete_test.py "$program"
+      /usr/bin/python3 -B tests/matrix/encrypted_test.py "$program"
       ;;
     deletions)
       scripts/fetch/get-etcd-3.5.sh

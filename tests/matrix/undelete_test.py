@@ -89,12 +89,12 @@ def add_flag(node, component, flag):
     file.write_text(yaml.safe_dump(pod))
 
 
-def start_kubernetes(folder, *api_server_flags):
+def start_kubernetes(folder, *api_server_flags, encrypted="secrets"):
     network = Network(folder)
     node = Node(network, "node", f"{PREFIX}.11")
     node.file("/usr/local/bin/etcd-monitor").symlink_to(CELL.program)
     node.file("/usr/local/bin/helm").symlink_to(versions.SOURCE / ".deps/kubernetes/bin/helm")
-    node.write(f"{PKI}/encryption.json", json.dumps(ENCRYPTION))
+    node.write(f"{PKI}/encryption.json", json.dumps(ENCRYPTION).replace('"secrets"', json.dumps(encrypted)))
     node.file("/var/lib/disk").mkdir()
     control_plane.make_certificates([node])
     control_plane.run_phases(node, "etcd local", "control-plane all", etcd={"imageTag": images.etcd_tag(CELL.etcd)})
@@ -108,14 +108,7 @@ def start_kubernetes(folder, *api_server_flags):
     return node
 
 
-class Undelete(unittest.TestCase):
-    @classmethod
-    def setUpClass(cls):
-        folder = Path(tempfile.mkdtemp())
-        run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
-        cls.node = start_kubernetes(folder)
-        cls.node.run("kubectl apply -f -; kubectl wait --for=condition=Established crd/widgets.example.com --timeout=100s", stdin=OF_CLUSTER)
-
+class ShopCase(unittest.TestCase):
     def objects(self):
         listed = self.node.run("kubectl -n shop get -o json deployments,replicasets,services,secrets,widgets,pvc; kubectl get -o json ns/shop")
         first, end = json.JSONDecoder().raw_decode(listed)
@@ -127,6 +120,15 @@ class Undelete(unittest.TestCase):
         require(lambda: starts.exists() and starts.read_text() == "open-sesame\n" * count, 300, f"start {count} of the pod")
         self.node.run("kubectl -n shop wait --for=condition=Ready pod -l app=web --timeout=100s\n"
                       "kubectl wait --for=jsonpath={.status.phase}=Bound -n shop pv/disk pvc/data --timeout=100s", timeout=220)
+
+
+class Undelete(ShopCase):
+    @classmethod
+    def setUpClass(cls):
+        folder = Path(tempfile.mkdtemp())
+        run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
+        cls.node = start_kubernetes(folder)
+        cls.node.run("kubectl apply -f -; kubectl wait --for=condition=Established crd/widgets.example.com --timeout=100s", stdin=OF_CLUSTER)
 
     def test_namespace_returns(self):
         node = self.node
