@@ -7,6 +7,7 @@
 #include "notify/former_pagers.hpp"
 #include "notify/sending/daily_digest.hpp"
 #include "notify/sending/digest_time.hpp"
+#include "store/replacement.hpp"
 
 namespace etcdmon::week {
 
