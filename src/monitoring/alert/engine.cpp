@@ -487,7 +487,16 @@ void Engine::skip_unobserved_time(AlertRecord& record, Now now) {
   for (auto& since : record.held_since) {
     if (since != AlertRecord::kNotHeld) since += unobserved;
   }
-  if (record.alert.state == AlertState::kPending) record.pending_since += unobserved;
+  auto& alert = record.alert;
+  if (alert.state != AlertState::kPending) return;
+  record.pending_since += unobserved;
+  // The first look would have shown the end of these. Any other problem may have had a pause.
+  const auto* const rule = find_rule(alert.rule);
+  if (rule != nullptr &&
+      (rule->absence || impact_of(alert.rule, alert.subject) > model::Impact::kSlow))
+    return;
+  alert.pending_since += unobserved;
+  touch(record);
 }
 
 // It holds now, with at least this severity.

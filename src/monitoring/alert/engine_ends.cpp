@@ -45,6 +45,14 @@ bool can_judge_at_once(const Rule& rule, const RuleInput& input) {
   return rule.absence || (rule.check == model::Check::kAlarmNospace && input.seen.alarms);
 }
 
+// Whether the problem of a pending alert from before a restart is known to be over.
+bool is_refuted(const Alert& alert, const Rule& rule, const model::Assessment& assessment) {
+  if (const auto* const member = assessment.find_member(alert.subject);
+      member != nullptr && rule.absence)
+    return member->state.responds();
+  return assessment.healthy == true && impact_of(alert.rule, alert.subject) > model::Impact::kSlow;
+}
+
 // The rule does not find the problem in this step.
 void note_cleared(AlertRecord& record, Now now) {
   auto& alert = record.alert;
@@ -196,7 +204,8 @@ void Engine::resolve_missing(Slot& slot, Now now, const RuleInput& input, Events
     const bool firing = alert.state == AlertState::kFiring;
     // An alert whose rule cannot be evaluated yet does not resolve.
     if (is_in_grace && record->remembered &&
-        !(firing && can_judge_at_once(*slot.active.rule, input))) {
+        !(firing ? can_judge_at_once(*slot.active.rule, input)
+                 : is_refuted(alert, *slot.active.rule, input.assessment))) {
       if (firing) (void)may_continue(*record, slot, input);
       due_.built_in = std::min(due_.built_in, grace_until_);
       return false;

@@ -183,6 +183,21 @@ TEST_F(RememberedProblems, KeepTheirStartWhileTheirAlertIsPending) {
   EXPECT_EQ(concluded().headline, before) << "now its alert fires";
 }
 
+TEST_F(RememberedProblems, ThatWereOverAfterOneRestartDoNotContinueAfterTheNext) {
+  lose_quorum();
+  watch(21s);
+  restart(14s, [this] { recover(); });
+  watch(80s);
+  const auto healthy_at = now().wall;
+  restart(15s, [this] { lose_quorum(); });
+  watch(12s);
+  ASSERT_THAT(*view_->alerts, Not(IsEmpty()));
+  for (const auto& alert : *view_->alerts) {
+    if (alert.severity > model::Severity::kInfo)
+      EXPECT_GT(alert.pending_since, healthy_at) << alert.rule;
+  }
+}
+
 TEST_F(RememberedProblems, ThatEndedUnobservedEndWhenTheMonitorStopped) {
   lose_quorum();
   watch(21s);
