@@ -118,7 +118,9 @@ def demo(stage, reader):
     reader.show(page, Command("etcd-monitor doctor", prints="is verified"), varies=[RELEASE])
     assert len(stage.slack.requests) == 1
     link = re.search(r"http\S+", reader.show(page, "etcd-monitor open", varies=[r"(?<=code=)\S+"]))[0]
-    reader.type(Command(f"curl -fsS -c /run/cookies '{link}' && curl -fsS -b /run/cookies 127.0.0.1:8080/api/v1/config", prints="config.yaml"))
+    reader.type(Command(f"curl -fsS '{link}'", prints="Log in</button>"))
+    press = f"curl -fsS -c /run/cookies -d '{link.partition('?')[2]}' 127.0.0.1:8080/auth/login"
+    reader.type(Command(f"{press} && curl -fsS -b /run/cookies 127.0.0.1:8080/api/v1/config", prints="config.yaml"))
     terminal.stop_monitor()
 
     make, own_cluster = Page(ROOT / "README.md").code("bash")
