@@ -373,12 +373,15 @@ class Case(unittest.TestCase):
         self.assertIn("AlarmNospace", self.output("check --quiet --cluster=full", 1))
 
     def test_config_init_uses_the_variables_of_etcdctl(self):
-        prod, full = self.urls["prod"], self.urls["full"]
-        for flags, present, absent in (("", [prod, "ann", "exported"], []), (f"--endpoints={full}", [full], [prod, "exported"]),
-                                       ("--user=bob:typed", [prod, "bob", "typed"], ["exported"])):
-            self.output(f"config init --config=new.yaml --force {flags}", ETCDCTL_ENDPOINTS=prod, ETCDCTL_USER="ann:exported")
-            text = (self.folder / "new.yaml").read_text()
-            self.assertEqual([word for word in present + absent if word in text], present, flags)
+        (self.folder / "unwatched").mkdir()
+        # etcd counts the logins as failed requests, which the monitor would report.
+        with etcds.Cluster(etcds.versions()[-1], self.folder / "unwatched", members=1) as cluster:
+            own, full = cluster.urls, self.urls["full"]
+            for flags, present, absent in (("", [own, "ann", "exported"], []), (f"--endpoints={full}", [full], [own, "exported"]),
+                                           ("--user=bob:typed", [own, "bob", "typed"], ["exported"])):
+                self.output(f"config init --config=new.yaml --force {flags}", ETCDCTL_ENDPOINTS=own, ETCDCTL_USER="ann:exported")
+                text = (self.folder / "new.yaml").read_text()
+                self.assertEqual([word for word in present + absent if word in text], present, flags)
 
     def test_config_init_adds_a_cluster_and_keeps_the_file(self):
         prod, full, path = self.urls["prod"], self.urls["full"], self.folder / "two.yaml"
