@@ -193,8 +193,8 @@ TEST_F(RememberedProblems, ThatWereOverAfterOneRestartDoNotContinueAfterTheNext)
   watch(12s);
   ASSERT_THAT(*view_->alerts, Not(IsEmpty()));
   for (const auto& alert : *view_->alerts) {
-    if (alert.severity > model::Severity::kInfo)
-      EXPECT_GT(alert.pending_since, healthy_at) << alert.rule;
+    if (alert->severity > model::Severity::kInfo)
+      EXPECT_GT(alert->pending_since, healthy_at) << alert->rule;
   }
 }
 
