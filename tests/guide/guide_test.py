@@ -304,6 +304,7 @@ def moving(stage, reader):
     page = "moving-in.md"
     stage.start_cluster()
     stage.put({f"/orders/{number}": "paid" for number in range(100)})
+    stage.terminal.run("mount -t tmpfs tmpfs /var/backups")
     reader.type("mkdir -p /var/backups/etcd && etcdctl --endpoints=etcd1:2379 snapshot save /var/backups/etcd/snapshot.db")
     stage.start_monitor(backup={"directory": "/var/lib/etcd-monitor/backups"})
     reader.show(page, "etcd-monitor backup verify /var/backups/etcd/snapshot.db")
