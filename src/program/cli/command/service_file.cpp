@@ -13,12 +13,11 @@ namespace etcdmon::cli {
 namespace {
 
 constexpr auto kCommandsThatNeedSettings = std::to_array<std::string_view>(
-    {"config check",  "alerts test",     "backup list",    "backup now",
-     "backup verify", "backup fetch",    "backup extract", "backup restore-plan",
-     "fleet status",  "fleet hand-over", "state check",    "state backup",
-     "state repair",  "state restore",   "token create",   "token list",
-     "token revoke",  "user add",        "user passwd",    "user list",
-     "user remove"});
+    {"config check",  "alerts test",     "backup list",  "backup now",     "backup check",
+     "backup delete", "backup verify",   "backup fetch", "backup extract", "backup restore-plan",
+     "fleet status",  "fleet hand-over", "state check",  "state backup",   "state repair",
+     "state restore", "token create",    "token list",   "token revoke",   "user add",
+     "user passwd",   "user list",       "user remove"});
 
 bool may_exist(std::string_view path, const config::ReadFile& read_file) {
   const auto text = read_file(std::string(path));
@@ -69,6 +68,7 @@ Result<bool> uses_service_file(std::string_view command, const Options& options,
                                const config::Environment& environment,
                                const config::ReadFile& read_file) {
   if (std::ranges::count(kCommandsThatNeedSettings, command) == 0) return false;
+  if (command.starts_with("backup ") && options.given.last("server") != nullptr) return false;
   // A snapshot file is something to work on.
   const auto& arguments = options.arguments;
   if (command.starts_with("backup ") && !arguments.empty() &&
