@@ -15,10 +15,9 @@ dev/install.sh
 vitest() { timeout --kill-after=10 "$1" npx vitest run "${@:2}"; }
 timeout 300 npm run unit
 if [ -n "$gate" ]; then
-  NO_SCREENSHOTS=1 vitest 300 tests/sessions -t 'after a restart|two ports|a preview|event stream'
   export NO_SCREENSHOTS=1
   vitest 600 tests/gate tests/manual tests/search tests/ended tests/link tests/forms tests/oidc tests/stored_backups \
-    tests/current tests/input_and_caveats
+    tests/current tests/input_and_caveats tests/sessions
   exit
 fi
 # In a network namespace of their own, so that links between members can be cut.
