@@ -39,6 +39,7 @@ struct ActiveSilences final : interfaces::AlertService {
     return alert::Silence{};
   }
   const alert::NotificationRouter& notification_router() const override { return router; }
+  const notify::DeliveryLog& deliveries() const override { return delivered; }
   Result<void> acknowledge(alert::Acknowledgement) override { return {}; }
   Result<void> add_note(std::string_view, model::IncidentNote) override { return {}; }
   void set_outcome(std::string_view, alert::IncidentOutcome) override {}
@@ -55,6 +56,7 @@ struct ActiveSilences final : interfaces::AlertService {
   }
 
   alert::NotificationRouter router{alert::RoutingOptions()};
+  notify::DeliveryLog delivered;
   std::set<std::string> ids;
   int created = 0;
 };
