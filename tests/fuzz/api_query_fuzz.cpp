@@ -47,6 +47,7 @@ struct Desk final : api::AlertService,
                     api::KeySource,
                     api::RuleSource {
   const alert::NotificationRouter& notification_router() const override { return alerts; }
+  const notify::DeliveryLog& deliveries() const override { return delivered; }
   Task<Result<void>> saved() override { co_return Result<void>(); }
   Result<alert::Silence> add_silence(alert::Silence) override { return none(); }
   Result<alert::Silence> expire_silence(std::string_view) override { return none(); }
@@ -89,6 +90,7 @@ struct Desk final : api::AlertService,
   void cancel(std::string_view) override {}
 
   alert::NotificationRouter alerts{alert::RoutingOptions()};
+  notify::DeliveryLog delivered;
 };
 
 // Users log in with a password, or at an issuer that is unreachable.
