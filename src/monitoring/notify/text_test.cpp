@@ -199,6 +199,7 @@ TEST(Text, LongMessagesLoseTheLeastImportantTextFirst) {
   const auto left = [](std::size_t max_size) {
     auto notification = test::member_down();
     notification.alerts[1].rule = "AlarmCorrupt";
+    notification.alerts[1].is_implied = false;
     const auto part = parts_of(notification, "", max_size).at(0);
     return fmt::format("{}{}{}{}", part.next.text.empty() ? "" : "step ",
                        part.next.command.empty() ? "" : "command ",
