@@ -122,9 +122,12 @@ TEST(Engine, AfterARestartWhatIsNotFoundYetIsNotTakenForOver) {
   Engine after("prod");
   after.restore(before.state(), scene.now.steady + 90s);
   const auto verdicts = std::exchange(scene.assessment.verdicts, {});
+  auto& contact = scene.assessment.members[0].state.contact;
+  const auto known = std::exchange(contact, model::Contact::kUntried);
   EXPECT_TRUE(after.step(scene.now, scene.input()).empty());
   EXPECT_EQ(after.active()->size(), 2U);
   scene.advance(60s);
+  contact = known;
   scene.assessment.verdicts = verdicts;
   EXPECT_THAT(event_names(after.step(scene.now, scene.input())), testing::IsEmpty())
       << "the hour without the monitor is no part of its minute";

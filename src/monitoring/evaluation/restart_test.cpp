@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "alert/headline/headline.hpp"
 #include "alert/headline/incident_summary.hpp"
 #include "collect/testing/test_cluster.hpp"
 #include "evaluation/evaluate.hpp"
@@ -191,11 +192,12 @@ TEST_F(RememberedProblems, ThatWereOverAfterOneRestartDoNotContinueAfterTheNext)
   const auto healthy_at = now().wall;
   restart(15s, [this] { lose_quorum(); });
   watch(12s);
-  ASSERT_THAT(*view_->alerts, Not(IsEmpty()));
+  std::vector<WallTime> starts;
   for (const auto& alert : *view_->alerts) {
-    if (alert->severity > model::Severity::kInfo)
-      EXPECT_GT(alert->pending_since, healthy_at) << alert->rule;
+    if (alert::impact_of(alert->rule, alert->subject) > model::Impact::kSlow)
+      starts.push_back(alert->pending_since);
   }
+  EXPECT_THAT(starts, testing::AllOf(Not(IsEmpty()), testing::Each(testing::Gt(healthy_at))));
 }
 
 TEST_F(RememberedProblems, ThatEndedUnobservedEndWhenTheMonitorStopped) {
