@@ -1,5 +1,6 @@
 #include "alert/routing/message.hpp"
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -16,7 +17,7 @@ struct Known : RouterScene {
   explicit Known(const Alerts& alerts) : RouterScene(in_one_group()) {
     for (const auto& [rule, subject] : alerts) {
       auto found = alert(rule, subject);
-      found.summary = rule + " " + subject + ". The cluster still works.";
+      found.summary = fmt::format("{} {}. The cluster still works.", rule, subject);
       found.pending_since = now.wall;
       handle(model::AlertEvent::What::kFiring, found);
     }
