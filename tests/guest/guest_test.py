@@ -268,7 +268,7 @@ class Upgrade(GuestCase):
         self.type(f"sed -i '/^alerts/d; s|{STATE}/backups|/mnt/disk-2/etcd|' {CONFIG}; etcd-monitor service apply")
         self.expect_backup_in("/disk2/etcd")
         self.restart_with_failed_share("/mnt/disk-2", "/disk2/etcd")
-        self.type("systemctl stop etcd-monitor; while mountpoint -q /mnt/disk-2; do umount /mnt/disk-2; done\n"
+        self.type("systemctl stop etcd-monitor; systemctl stop 'mnt-disk\\x2d2.mount'\n"
                   "sed -i 's|disk-2 none bind,|disk-2 ext4 |' /etc/fstab; systemctl daemon-reload")
         self.type("systemctl start etcd-monitor; systemctl is-failed 'mnt-disk\\x2d2.mount'")
         self.wait_until("etcd-monitor health")
