@@ -432,18 +432,23 @@ class Undelete(CtlCase):
         account, unwanted = "/registry/serviceaccounts/shop/default", "/registry/configmaps/shop/unwanted"
         def encrypted(text: str, *keys: str) -> Dict[str, str]:
             return dict.fromkeys(keys, f"k8s:enc:aescbc:v1:key1:{text}")
-        for has_controller, is_created_later, code in ((True, False, 0), (False, False, 1), (True, True, 1)):
-            with self.subTest(has_controller=has_controller, is_created_later=is_created_later):
+        newest = "/registry/configmaps/shop/newest"
+        for has_controller, is_created_later, has_pods, code in (
+                (True, False, False, 0), (False, False, False, 1), (True, True, False, 1), (True, False, True, 1)):
+            with self.subTest(has_controller=has_controller, is_created_later=is_created_later, has_pods=has_pods):
                 self.clear()
                 self.put(encrypted("first", "/registry/namespaces/default", NAMESPACE, *[account] * has_controller, SECRET, unwanted))
                 self.put(encrypted("changed", NAMESPACE, SECRET))
+                self.put(encrypted("first", newest))
                 self.delete(unwanted)
                 before = self.contents()
                 self.put(encrypted("terminating", NAMESPACE))
                 if is_created_later:
                     self.put(encrypted("so that was no mark", unwanted))
+                if has_pods:
+                    self.put(encrypted("pods remain", NAMESPACE))
                 self.put(encrypted("terminating", SECRET))
-                self.delete(account, unwanted)
+                self.delete(account, unwanted, newest)
                 self.put(encrypted("with conditions", NAMESPACE))
                 # The alert has this revision.
                 ended = self.delete(SECRET, NAMESPACE)

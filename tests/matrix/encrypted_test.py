@@ -24,11 +24,14 @@ class Encrypted(ShopCase):
         node.run("kubectl -n shop apply -f -; kubectl label namespace shop team=web", stdin=OF_SHOP)
         self.wait_for_start(1)
         before = self.objects()
+        revision = json.loads(node.run(f"{CTL} get / -w json"))["header"]["revision"]
         node.run("kubectl delete namespace shop --timeout=200s", timeout=220)
         self.assertIn("encrypted with", node.run(f"{CTL} history namespace/shop -A"))
         # The alert has the revision at which the key was deleted.
         deleted = json.loads(node.run(f"{CTL} history namespace/shop -A -w json").splitlines()[-1])
-        print(node.run(f"{CTL} undelete namespace/shop --deletion={deleted['revision']} --yes 2>&1"), flush=True)
+        # Kubernetes wrote the namespace twice before it was empty, and the first write may have been a user's.
+        self.assertIn("when its deletion began", node.run(f"! {CTL} undelete namespace/shop --deletion={deleted['revision']} --yes 2>&1"))
+        print(node.run(f"{CTL} undelete namespace/shop --rev={revision} --yes 2>&1"), flush=True)
         self.wait_for_start(2)
         self.assertEqual(self.objects(), before)
         self.assertEqual(node.run("kubectl get namespace shop -o jsonpath={.status.phase}/{.metadata.labels.team}"), "Active/web")

@@ -65,9 +65,9 @@ Result<Cascades> Cascades::find(const KeyHistory& history, const KeyTarget& targ
   return cascades;
 }
 
-// The deletionTimestamp cannot be read. But the namespace controller deletes the default objects
-// after it was set and before it writes the namespace itself, and nothing can be created meanwhile.
-// 0: unknown.
+// The deletionTimestamp cannot be read. But it was set after the last object was created, and
+// before the default objects were deleted. If the namespace has several writes in between, any of
+// them may be the mark: its controller reports pods that remain. 0: unknown.
 std::int64_t Cascades::start_of_encrypted(const KeyGeneration& name_space) {
   if (!traces_) {
     auto& all = traces_.emplace();
@@ -92,7 +92,11 @@ std::int64_t Cascades::start_of_encrypted(const KeyGeneration& name_space) {
   if (static_cast<std::size_t>(end - versions.begin()) < name_space.outdated + 2) return 0;
   const auto began = std::prev(end)->revision;
   const auto created = traces.creations.upper_bound(began);
-  return created != traces.creations.end() && *created < name_space.deleted_at ? 0 : began;
+  if (created != traces.creations.end() && *created < name_space.deleted_at) return 0;
+  const auto& before = *std::prev(end, 2);
+  const bool is_only_write = before.revision == before.create_revision ||
+                             traces.creations.upper_bound(before.revision) != created;
+  return is_only_write ? began : 0;
 }
 
 void Cascades::add_parent(const KeyGeneration& generation, const KeyGeneration* next) {
