@@ -749,6 +749,11 @@ class Proof(BackupCase):
     def check(self, *flags: str) -> int:
         return self.backup("check", *flags).returncode
 
+    def test_a_backup_does_not_replace_one_of_the_same_second(self) -> None:
+        self.start_cluster(1)
+        names = [self.backup_json("now", "--no-verify")["name"] for _ in range(4)]
+        self.assertEqual(len(set(names)), 4, names)
+
     def test_a_corrupt_member_is_not_the_source(self) -> None:
         self.start_cluster(3)
         self.cluster.ctl("put", "a", "value-as-written")

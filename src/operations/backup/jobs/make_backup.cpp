@@ -1,5 +1,6 @@
 #include "backup/jobs/make_backup.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <filesystem>
 #include <thread>
@@ -60,6 +61,15 @@ Result<BackupRecord> take_snapshot(Job& job, const MemberAccess& access, const S
   // The snapshot also shows an alarm that was raised after its member was chosen.
   if (source.has_majority == false || found->is_doubtful()) record->verification = doubtful();
   return std::move(*record);
+}
+
+// A backup of the same second and revision may be the better one, so it must not be replaced.
+void choose_unused_name(BackupRecord& added, const std::vector<BackupRecord>& earlier) {
+  for (auto at = added.taken_at;
+       std::ranges::count(earlier, added.name, &BackupRecord::name) > 0;) {
+    at += std::chrono::seconds(1);
+    added.name = backup_name(added.cluster, at, added.revision);
+  }
 }
 
 // A rejected login or a full local disk would be the same with every member.
@@ -182,7 +192,10 @@ Result<MadeBackup> make_and_store(Archive& archive, const BackupOrder& order,
     if (chain.cluster == record.cluster_id) record.chain = chain;
   ETCDMON_TRY(const auto file, pack_backup(archive, order, work, target ? *target : work, record));
   const auto earlier = archive.list_backups();
-  if (earlier) correct_time(record, *earlier);
+  if (earlier) {
+    correct_time(record, *earlier);
+    choose_unused_name(record, *earlier);
+  }
   if (const auto added = archive.add(record, file); !added) return added.error();
   auto deletion = delete_expired(archive, SystemClock{}.now().wall, read_uptime());
   if (!deletion)
