@@ -16,7 +16,7 @@ from undelete_test import CELL, CTL, IN_NAMESPACES, OF_CLUSTER, OF_SHOP, ShopCas
 
 
 class Encrypted(ShopCase):
-    def test_the_command_of_the_alert(self):
+    def test_it_returns_only_from_a_given_revision(self):
         folder = Path(tempfile.mkdtemp())
         run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
         node = self.node = start_kubernetes(folder, encrypted="*.*")

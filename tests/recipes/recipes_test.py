@@ -232,7 +232,7 @@ class Systemd(Recipe, installations.Systemd):
 
     def log_in_with_sudo(self):
         """As the user admin. Returns a command that succeeds only with the session."""
-        refusal = self.type("runuser -u admin -- env -C / etcd-monitor open 2>&1 || true")
+        refusal = self.type("! runuser -u admin -- env -C / etcd-monitor open 2>&1")
         command = re.findall(r"sudo etcd-monitor open.*", refusal)[0]
         code = re.findall(r"(?m)^http://127\.0\.0\.1:8080/auth/link\?(code=.*)", self.type(f"runuser -u admin -- env -C / {command}"))[0]
         configuration = "curl -sf -b /root/cookies -o /dev/null http://127.0.0.1:8080/api/v1/config"
