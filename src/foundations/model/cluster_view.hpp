@@ -149,6 +149,8 @@ struct BackupFacts {
   /// others.
   std::string verification{};
   std::optional<Duration> restore_time{};  ///< measured when a backup was last restored
+  /// A clause: what could not be read, and may be a newer valid backup. Empty: everything was read.
+  std::string unread{};
 
   bool operator==(const BackupFacts&) const = default;
 };

@@ -97,6 +97,9 @@ std::error_code replace_file(const Path& from, const Path& to);
 
 /// Appends to a large file of `size` bytes. On Linux, whole aligned pages bypass the page cache.
 std::error_code append_uncached(const File& file, std::uint64_t size, std::string_view bytes);
+/// A hint to write the file's changed pages to the disk now, so that a later sync is short. Another
+/// process may be writing the file; it still gets any error from its own sync.
+void start_writeback(const File& file);
 /// A hint that the file will not be read again soon.
 void drop_from_cache(const File& file);
 /// A short path that leads to the file while it is open, even after its deletion. Empty: the

@@ -88,6 +88,7 @@ struct RuleInput {
   /// If `last_backup` is empty and a backup directory is configured: since when it has had no valid
   /// backup.
   std::optional<WallTime> no_backup_since = {};
+  std::string_view unread_backups = {};          ///< see model::BackupFacts::unread
   const FindingsByRule* reported = nullptr;      ///< nullptr: none
   const model::Forecasts* forecasts = nullptr;   ///< nullptr: unknown
   const Circumstances* circumstances = nullptr;  ///< nullptr: none

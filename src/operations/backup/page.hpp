@@ -34,6 +34,8 @@ struct BackupsPage {
   ChangeLogStatus changes{};
   std::optional<Volume> volume{};   ///< nullopt: unknown
   std::set<std::string> deleted{};  ///< see read_deleted_backups()
+  /// A clause: what could not be read, so that `backups` may lack some. Empty: it is complete.
+  std::string unread{};
 
   // Of a running monitor.
   std::optional<WallTime> next{};  ///< when the next backup is due

@@ -33,7 +33,13 @@ struct StepFormat {
     fields(input, field);
   }
   ETCDMON_FIELDS(Now, steady, wall);
-  ETCDMON_FIELDS(Error, code, message, cause);
+  // The evaluation reads only etcd's reasons, which a reader finds again in the message.
+  static void fields(Error& error, const auto& field) {
+    [[maybe_unused]] auto& [code, message, cause, reason] = error;
+    field("code", code);
+    field("message", message);
+    field("cause", cause);
+  }
   ETCDMON_FIELDS(Bytes, value);
   ETCDMON_FIELDS(collect::MonitoringOptions, pulse_interval, health_check_interval,
                  metrics_interval, election_timeout, hash_check_interval, latency_probe,
@@ -109,7 +115,8 @@ struct StepFormat {
   ETCDMON_FIELDS(evaluation::Recovery, damage, step);
   ETCDMON_FIELDS(evaluation::ExpiredLeases, count, since);
   ETCDMON_FIELDS(alert::BenchmarkTrend, worse_percent, what);
-  ETCDMON_FIELDS(model::BackupFacts, last, source, trouble, none_since, verification, restore_time);
+  ETCDMON_FIELDS(model::BackupFacts, last, source, trouble, none_since, verification, restore_time,
+                 unread);
   ETCDMON_FIELDS(model::ChangeLogFacts, is_whole, lag, lag_revisions, covered_from, covered_until,
                  gaps, bytes, max_bytes);
   ETCDMON_FIELDS(model::Forecasts, db_full, disk_full, fd_limit);

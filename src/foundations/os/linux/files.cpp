@@ -46,6 +46,10 @@ std::error_code append_uncached(const File& file, std::uint64_t size, std::strin
   return {};
 }
 
+void start_writeback(const File& file) {
+  ::sync_file_range(file.descriptor(), 0, 0, SYNC_FILE_RANGE_WRITE);
+}
+
 void drop_from_cache(const File& file) {
   ::posix_fadvise(file.descriptor(), 0, 0, POSIX_FADV_DONTNEED);
 }

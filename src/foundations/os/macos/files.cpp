@@ -28,7 +28,8 @@ std::error_code append_uncached(const File& file, std::uint64_t /*size*/, std::s
   return file.write(bytes);
 }
 
-// macOS does not take this hint.
+// macOS does not take these hints.
+void start_writeback(const File& /*file*/) {}
 void drop_from_cache(const File& /*file*/) {}
 
 // Opening /dev/fd/N would share the file position, and works only in this process.

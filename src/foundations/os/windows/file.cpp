@@ -181,6 +181,8 @@ std::error_code append_uncached(const File& file, std::uint64_t /*size*/, std::s
   return file.write(bytes);
 }
 
+void start_writeback(const File& /*file*/) {}
+
 void drop_from_cache(const File& /*file*/) {}
 
 std::string descriptor_path(const File& /*file*/) {
