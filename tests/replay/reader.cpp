@@ -12,6 +12,7 @@
 #include <nlohmann/json.hpp>
 
 #include "app/recorded_fields.hpp"
+#include "base/etcd_error.hpp"
 #include "os/from_chars.hpp"
 
 namespace etcdmon::replay {
@@ -52,6 +53,7 @@ class LineReader {
         this->read(field);
       });
       require(is_known, "unknown field");
+      if constexpr (std::is_same_v<T, Error>) value.reason = etcd_reason_in(value.message);
     }
   }
 

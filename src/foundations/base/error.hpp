@@ -1,4 +1,4 @@
-// base/error.hpp: an error: gRPC status code, transport cause and message.
+// base/error.hpp: an error: gRPC status code, transport cause, reason and message.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +8,6 @@
 namespace etcdmon {
 
 /// gRPC's status codes and numbers, so that the status of a server reaches the caller unchanged.
-/// Programs decide by the code; the message is for people.
 enum class ErrorCode : std::uint8_t {
   kOk = 0,  ///< never in an Error, only in the status of a response
   kCancelled = 1,
@@ -44,11 +43,66 @@ enum class Cause : std::uint8_t {
   kLocal,        ///< this process failed: no descriptors, no memory, shutting down
 };
 
-/// `message` names the operation that failed, then the reason. It never contains a secret.
+/// Tells apart errors with the same code and cause. Add a reason only if a caller branches on it.
+enum class ErrorReason : std::uint8_t {
+  kNone,
+
+  // etcd's errors: base/etcd_error.cpp has their texts.
+  kCompacted,
+  kFutureRevision,
+  kNoSpace,
+  kRequestTooLarge,  ///< above the member's --max-request-bytes
+  kMessageTooLarge,  ///< above a limit of gRPC, in the server or in this program
+  kTooManyOperations,
+  kTooManyRequests,
+  kNoLeader,
+  kProposalDropped,
+  kProposalTimedOut,
+  kLeaderChanged,
+  kServerStopped,
+  kCallExpired,  ///< the server saw the call's deadline pass
+  kUnsupportedForLearner,
+  kLeaseNotFound,
+  kLeaseExists,
+  kMemberNotFound,
+  kMemberExists,  ///< its ID or its peer URL is in use
+  kUnhealthyCluster,
+  kTooManyLearners,
+  kLearnerBehind,
+  kAuthNotEnabled,
+  kWrongPassword,
+  kNoUser,  ///< the request had no login
+  kUnknownUser,
+  kInvalidToken,
+  kOldAuthRevision,
+  kPermissionDenied,
+  kRootRoleMissing,
+  kRoleExists,
+  kOtherAuthError,
+  kOtherEtcdError,
+
+  // This program's errors.
+  kDeadlinePassed,     ///< before the call began, so nothing was sent
+  kCertificate,        ///< a certificate of either side is missing, unreadable or rejected
+  kNoStartTls,         ///< the mail server does not offer it
+  kAddressInUse,       ///< by another program
+  kFileLocked,         ///< by another process
+  kUnknownCluster,     ///< no cluster has the given name
+  kNeedsCredential,    ///< for the monitor's API; the message says how to get one
+  kHistoryUnreadable,  ///< the history of keys in a running cluster
+  kNoBackup,           ///< the cluster has none at all
+  kNoSnapshotSource,   ///< no member can send a snapshot
+  kBackupInterrupted,  ///< the message says what became of the backup
+};
+
+/// Programs decide by `code`, `cause` and `reason`, never by `message`, which is for people: it
+/// names the operation that failed, then why. It never contains a secret.
+/// To add to a message, change a copy or call with_context(): a new Error would lose the reason.
 struct Error {
   ErrorCode code = ErrorCode::kInternal;
   std::string message = "unset";
   Cause cause = Cause::kNone;
+  ErrorReason reason = ErrorReason::kNone;
 
   bool operator==(const Error&) const = default;
 };

@@ -31,8 +31,8 @@ bool valid_metadata(const Metadata* metadata) {
 // Depending on its version, grpc-go resets the stream or sends the error of the call's context.
 bool is_given_up_by_server(const Error& error) {
   if (error.cause == Cause::kReset) return error.code == ErrorCode::kCancelled;
-  return error.cause == Cause::kNone && (error.code == ErrorCode::kDeadlineExceeded ||
-                                         error.message == "context deadline exceeded");
+  return error.cause == Cause::kNone &&
+         (error.code == ErrorCode::kDeadlineExceeded || error.reason == ErrorReason::kCallExpired);
 }
 
 }  // namespace
@@ -163,7 +163,8 @@ void Http2Session::enqueue(Exchange& exchange, SteadyTime now) {
                            Cause::kLocal});
   } else if (exchange.deadline <= now) {
     finish(exchange, Error{ErrorCode::kDeadlineExceeded,
-                           "the deadline had already passed when the call began", Cause::kTimeout});
+                           "the deadline had already passed when the call began", Cause::kTimeout,
+                           ErrorReason::kDeadlinePassed});
   } else {
     deadlines_.add(exchange, now);
     waiting_.push_back(exchange);

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/digits.hpp"
+#include "base/etcd_error.hpp"
 #include "base/integer_text.hpp"
 #include "base/printable_text.hpp"
 
@@ -83,7 +84,7 @@ void ResponseHead::reset() {
 std::optional<Error> call_error(const ResponseHead& head) {
   if (!head.grpc_status) return not_grpc(head);
   if (*head.grpc_status == ErrorCode::kOk) return std::nullopt;
-  return Error{*head.grpc_status, decode_grpc_message(head.grpc_message), Cause::kNone};
+  return etcd_error(*head.grpc_status, decode_grpc_message(head.grpc_message));
 }
 
 std::optional<Error> non_grpc_error(const ResponseHead& head) {

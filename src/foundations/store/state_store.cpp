@@ -84,7 +84,7 @@ Error open_error(Error error, const std::string& path) {
           path, error.message, std::filesystem::path(path).parent_path().string());
       return error;
     case ErrorCode::kUnavailable:
-      if (error.message.find("another process") != std::string::npos) return used_by_another(path);
+      if (error.reason == ErrorReason::kFileLocked) return used_by_another(path);
       break;
     case ErrorCode::kNotFound:
     case ErrorCode::kPermissionDenied:

@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/etcd_error.hpp"
+
 namespace etcdmon::collect {
 namespace {
 
@@ -34,7 +36,7 @@ TEST(ClusterSurvey, CountsManyKeysRarely) {
       {std::int64_t{1'000'000}, 1'000s},
       {INT64_MAX, 1h},
       {Error{ErrorCode::kDeadlineExceeded, "no response in time", Cause::kTimeout}, 1h},
-      {Error{ErrorCode::kPermissionDenied, "etcdserver: permission denied"}, 0s}};
+      {etcd_error(ErrorCode::kPermissionDenied, "etcdserver: permission denied"), 0s}};
   for (const auto& [keys, pause] : table) EXPECT_EQ(pause_after_count(keys), pause);
 }
 

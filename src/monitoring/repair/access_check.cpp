@@ -25,8 +25,7 @@ void AccessCheck::record(const Result<void>& checked, SteadyTime now) {
   const auto& error = checked.error();
   // A member that lags behind does not know a new token yet.
   if (etcd::is_unknown_token(error)) return;
-  if (etcd::is_not_authorised(error) &&
-      error.message.find("permission denied") != std::string::npos)
+  if (error.reason == ErrorReason::kPermissionDenied)
     refusal_ = fmt::format("the user configured for repairs does not have the root role ({})",
                            error.message);
   else if (etcd::is_not_authorised(error) || etcd::is_unknown_user(error))

@@ -28,7 +28,7 @@ constexpr auto kCommit = 300ms;
 constexpr int kWrittenAlarms = 3;
 
 bool is_compacted(const Error& error) {
-  return error.message.find("required revision has been compacted") != std::string::npos;
+  return error.reason == ErrorReason::kCompacted;
 }
 
 Error not_verified(std::string message) {

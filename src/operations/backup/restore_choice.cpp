@@ -86,7 +86,8 @@ Result<std::string> compare_with_earlier(const Records& backups, const BackupRec
 
 Result<RestoreChoice> choose_for_restore(const Records& backups, const std::string& name,
                                          const CommandForBackup& command_for) {
-  if (backups.empty()) return Error{ErrorCode::kNotFound, std::string(kNoBackup)};
+  if (backups.empty())
+    return Error{ErrorCode::kNotFound, "there is no backup", Cause::kNone, ErrorReason::kNoBackup};
   if (!name.empty()) {
     const auto named = std::ranges::find(backups, name, &BackupRecord::name);
     if (named == backups.end())

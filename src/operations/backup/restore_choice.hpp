@@ -10,8 +10,6 @@
 
 namespace etcdmon::backup {
 
-inline constexpr std::string_view kNoBackup = "there is no backup";
-
 struct RestoreChoice {
   BackupRecord backup{};
   std::vector<std::string> notes{};  ///< other backups to consider

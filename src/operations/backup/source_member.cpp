@@ -162,7 +162,8 @@ Result<std::vector<SourceMember>> choose_sources(const model::ClusterView& view,
         obstacles.push_back(fmt::format("{}: {}", endpoint.url, endpoint.last_error->message));
     return Error{ErrorCode::kUnavailable,
                  fmt::format("no member of {} can send a snapshot{}{}", view.cluster,
-                             obstacles.empty() ? "" : ": ", fmt::join(obstacles, "; "))};
+                             obstacles.empty() ? "" : ": ", fmt::join(obstacles, "; ")),
+                 Cause::kNone, ErrorReason::kNoSnapshotSource};
   }
   std::ranges::sort(candidates, {}, &Candidate::rank);
   const auto& best = candidates.front();

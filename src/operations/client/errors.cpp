@@ -1,7 +1,6 @@
 #include "client/errors.hpp"
 
 #include <array>
-#include <string_view>
 
 #include "etcd/cluster_connection.hpp"
 
@@ -9,26 +8,25 @@ namespace etcdmon::client {
 
 namespace {
 
-struct KnownMessage {
-  std::string_view part;
+struct ReasonCode {
+  ErrorReason reason;
   ErrorCode code;
 };
 
 // gRPC's codes are too coarse: InvalidArgument, for example, is a wrong password and a large
 // request.
-constexpr std::array kKnownMessages{
-    KnownMessage{"revision has been compacted", ErrorCode::kCompacted},
-    KnownMessage{"request is too large", ErrorCode::kTooLarge},
-    KnownMessage{"message larger than max", ErrorCode::kTooLarge},
-    KnownMessage{"database space exceeded", ErrorCode::kNoSpace},
-    KnownMessage{"too many requests", ErrorCode::kUnavailable},
-    KnownMessage{"no leader", ErrorCode::kUnavailable},
-    KnownMessage{"the deadline had already passed", ErrorCode::kTimeout},
-    KnownMessage{"lease not found", ErrorCode::kNotFound},
-    KnownMessage{"lease already exists", ErrorCode::kAlreadyExists},
-    KnownMessage{"member not found", ErrorCode::kNotFound},
-    KnownMessage{"member ID already exist", ErrorCode::kAlreadyExists},
-    KnownMessage{"Peer URLs already exists", ErrorCode::kAlreadyExists},
+constexpr std::array kReasonCodes{
+    ReasonCode{ErrorReason::kCompacted, ErrorCode::kCompacted},
+    ReasonCode{ErrorReason::kRequestTooLarge, ErrorCode::kTooLarge},
+    ReasonCode{ErrorReason::kMessageTooLarge, ErrorCode::kTooLarge},
+    ReasonCode{ErrorReason::kNoSpace, ErrorCode::kNoSpace},
+    ReasonCode{ErrorReason::kTooManyRequests, ErrorCode::kUnavailable},
+    ReasonCode{ErrorReason::kNoLeader, ErrorCode::kUnavailable},
+    ReasonCode{ErrorReason::kDeadlinePassed, ErrorCode::kTimeout},
+    ReasonCode{ErrorReason::kLeaseNotFound, ErrorCode::kNotFound},
+    ReasonCode{ErrorReason::kLeaseExists, ErrorCode::kAlreadyExists},
+    ReasonCode{ErrorReason::kMemberNotFound, ErrorCode::kNotFound},
+    ReasonCode{ErrorReason::kMemberExists, ErrorCode::kAlreadyExists},
 };
 
 ErrorCode code_of(etcdmon::ErrorCode code) {
@@ -65,8 +63,8 @@ ErrorCode code_of(etcdmon::ErrorCode code) {
 }
 
 ErrorCode code_of(const etcdmon::Error& error) {
-  for (const auto& known : kKnownMessages) {
-    if (error.message.find(known.part) != std::string::npos) return known.code;
+  for (const auto& known : kReasonCodes) {
+    if (error.reason == known.reason) return known.code;
   }
   if (error.code != etcdmon::ErrorCode::kPermissionDenied && etcd::is_not_authorised(error))
     return ErrorCode::kUnauthenticated;

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "base/etcd_error.hpp"
+
 namespace etcdmon::client {
 namespace {
 
@@ -14,31 +16,37 @@ struct ErrorCase {
 TEST(ClientErrors, CodesSayWhatAProgramCanDo) {
   using Code = etcdmon::ErrorCode;
   const ErrorCase cases[] = {
-      {{Code::kOutOfRange, "etcdserver: mvcc: required revision has been compacted"},
+      {etcd_error(Code::kOutOfRange, "etcdserver: mvcc: required revision has been compacted"),
        ErrorCode::kCompacted},
-      {{Code::kOutOfRange, "etcdserver: mvcc: required revision is a future revision"},
+      {etcd_error(Code::kOutOfRange, "etcdserver: mvcc: required revision is a future revision"),
        ErrorCode::kInvalidArgument},
-      {{Code::kInvalidArgument, "etcdserver: request is too large"}, ErrorCode::kTooLarge},
-      {{Code::kResourceExhausted, "grpc: received message larger than max (3 vs. 2)"},
+      {etcd_error(Code::kInvalidArgument, "etcdserver: request is too large"),
        ErrorCode::kTooLarge},
-      {{Code::kResourceExhausted, "etcdserver: mvcc: database space exceeded"},
+      {etcd_error(Code::kResourceExhausted, "grpc: received message larger than max (3 vs. 2)"),
+       ErrorCode::kTooLarge},
+      {etcd_error(Code::kResourceExhausted, "etcdserver: mvcc: database space exceeded"),
        ErrorCode::kNoSpace},
-      {{Code::kResourceExhausted, "etcdserver: too many requests"}, ErrorCode::kUnavailable},
-      {{Code::kInvalidArgument, "etcdserver: authentication failed, invalid user ID or password"},
+      {etcd_error(Code::kResourceExhausted, "etcdserver: too many requests"),
+       ErrorCode::kUnavailable},
+      {etcd_error(Code::kInvalidArgument,
+                  "etcdserver: authentication failed, invalid user ID or password"),
        ErrorCode::kUnauthenticated},
-      {{Code::kInvalidArgument, "etcdserver: user name is empty"}, ErrorCode::kUnauthenticated},
-      {{Code::kPermissionDenied, "etcdserver: permission denied"}, ErrorCode::kPermissionDenied},
-      {{Code::kFailedPrecondition, "etcdserver: Peer URLs already exists"},
+      {etcd_error(Code::kInvalidArgument, "etcdserver: user name is empty"),
+       ErrorCode::kUnauthenticated},
+      {etcd_error(Code::kPermissionDenied, "etcdserver: permission denied"),
+       ErrorCode::kPermissionDenied},
+      {etcd_error(Code::kFailedPrecondition, "etcdserver: Peer URLs already exists"),
        ErrorCode::kAlreadyExists},
-      {{Code::kFailedPrecondition, "etcdserver: unhealthy cluster"},
+      {etcd_error(Code::kFailedPrecondition, "etcdserver: unhealthy cluster"),
        ErrorCode::kFailedPrecondition},
       {{Code::kUnavailable, "connection refused", Cause::kRefused}, ErrorCode::kUnavailable},
       {{Code::kUnavailable, "the deadline had already passed when the call began",
-        Cause::kUnreachable},
+        Cause::kUnreachable, ErrorReason::kDeadlinePassed},
        ErrorCode::kTimeout},
       {{Code::kDeadlineExceeded, "no answer in time", Cause::kTimeout}, ErrorCode::kTimeout, true},
       {{Code::kUnavailable, "connection reset", Cause::kReset}, ErrorCode::kUnavailable, true},
-      {{Code::kUnavailable, "etcdserver: request timed out"}, ErrorCode::kUnavailable, true},
+      {etcd_error(Code::kUnavailable, "etcdserver: request timed out"), ErrorCode::kUnavailable,
+       true},
   };
   for (const auto& expected : cases) {
     SCOPED_TRACE(expected.from.message);

@@ -222,7 +222,7 @@ Task<Result<std::string>> ClusterConnection::call(UnaryRequest request) {
     co_return Error{ErrorCode::kResourceExhausted,
                     fmt::format("trying to send message larger than max ({} vs. {})",
                                 request.request.size(), max_request_),
-                    Cause::kLocal};
+                    Cause::kLocal, ErrorReason::kMessageTooLarge};
   }
   const bool idempotent = request.idempotency == Idempotency::kIdempotent;
   async::Random random{std::random_device{}()};

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "async/shielded.hpp"
+#include "base/etcd_error.hpp"
 #include "etcd/cluster_connection.hpp"
 #include "etcd/detail/paths.hpp"
 #include "etcd/detail/unary.hpp"
@@ -25,7 +26,7 @@ Deadline call_deadline(Deadline deadline) {
 }
 
 Error lease_not_found() {
-  return {ErrorCode::kNotFound, "etcdserver: requested lease not found"};
+  return etcd_error(ErrorCode::kNotFound, "etcdserver: requested lease not found");
 }
 
 wire::TxnRequest lock_request(const std::string& key, const LockOptions& options) {

@@ -7,10 +7,6 @@ namespace etcdmon::etcd {
 
 namespace {
 
-bool says(const Error& error, std::string_view text) {
-  return error.message.find(text) != std::string::npos;
-}
-
 // "memberID:10276657743932975437 alarm:NOSPACE ", or "alarm:CORRUPT " if etcd does not know which
 // member is corrupt.
 std::optional<model::AlarmEntry> parse_alarm(std::string_view text) {
@@ -39,30 +35,39 @@ bool is_not_authorised(const Error& error) {
   if (error.cause != Cause::kNone) return false;
   if (error.code == ErrorCode::kUnauthenticated || error.code == ErrorCode::kPermissionDenied)
     return true;
-  // HashKV returns the auth store's messages, which begin with "auth: ", with code Unknown.
-  for (const std::string_view text :
-       {"etcdserver: user name is empty", "etcdserver: invalid auth token",
-        "etcdserver: revision of auth store is old", "etcdserver: permission denied",
-        "etcdserver: authentication failed", "auth: "}) {
-    if (says(error, text)) return true;
+  // etcd sends some of these with the code InvalidArgument, and HashKV sends all with Unknown.
+  switch (error.reason) {
+    case ErrorReason::kNoUser:
+    case ErrorReason::kInvalidToken:
+    case ErrorReason::kOldAuthRevision:
+    case ErrorReason::kPermissionDenied:
+    case ErrorReason::kWrongPassword:
+    case ErrorReason::kOtherAuthError:
+      return true;
+    default:
+      return false;
   }
-  return false;
 }
 
 bool is_unknown_user(const Error& error) {
-  return error.cause == Cause::kNone && says(error, "etcdserver: user name not found");
+  return error.cause == Cause::kNone && error.reason == ErrorReason::kUnknownUser;
 }
 
 bool is_unknown_token(const Error& error) {
-  return error.cause == Cause::kNone && says(error, "invalid auth token");
+  return error.cause == Cause::kNone && error.reason == ErrorReason::kInvalidToken;
 }
 
 bool is_unsupported_for_learner(const Error& error) {
-  return says(error, "etcdserver: rpc not supported for learner");
+  return error.reason == ErrorReason::kUnsupportedForLearner;
 }
 
 bool is_no_leader(const Error& error) {
-  return says(error, "etcdserver: no leader");
+  return error.reason == ErrorReason::kNoLeader;
+}
+
+bool is_too_large(const Error& error) {
+  return error.reason == ErrorReason::kRequestTooLarge ||
+         error.reason == ErrorReason::kMessageTooLarge;
 }
 
 bool is_alarm_list_unsafe(std::string_view version) {
@@ -100,19 +105,19 @@ bool is_outcome_unknown(const Error& error) {
   }
   if (error.code == ErrorCode::kDeadlineExceeded || error.code == ErrorCode::kCancelled)
     return true;
-  return says(error, "etcdserver: request timed out") ||
-         says(error, "etcdserver: leader changed") || says(error, "etcdserver: server stopped");
+  return error.reason == ErrorReason::kProposalTimedOut ||
+         error.reason == ErrorReason::kLeaderChanged || error.reason == ErrorReason::kServerStopped;
 }
 
 bool is_temporary(const Error& error) {
   if (error.cause != Cause::kNone) return false;
   return error.code == ErrorCode::kUnavailable || is_no_leader(error) ||
-         says(error, "etcdserver: too many requests");
+         error.reason == ErrorReason::kTooManyRequests;
 }
 
 bool is_rejected_unprocessed(const Error& error) {
   return error.cause == Cause::kNone && (is_unsupported_for_learner(error) || is_no_leader(error) ||
-                                         says(error, "etcdserver: too many requests"));
+                                         error.reason == ErrorReason::kTooManyRequests);
 }
 
 }  // namespace etcdmon::etcd

@@ -1,4 +1,4 @@
-// etcd/errors.hpp: recognises the errors of etcd, most of which differ only in their message.
+// etcd/errors.hpp: what an error of etcd means for the caller.
 #pragma once
 
 #include <string>
@@ -21,6 +21,8 @@ bool is_unknown_token(const Error& error);
 /// "etcdserver: rpc not supported for learner": no sign of an unhealthy member, whatever its code.
 bool is_unsupported_for_learner(const Error& error);
 bool is_no_leader(const Error& error);
+/// The request is above a size limit of the member or of gRPC.
+bool is_too_large(const Error& error);
 
 /// A change was sent and may or may not have been made: the connection broke, the deadline passed,
 /// or the cluster lost its leader. Read the current state before repeating the change.

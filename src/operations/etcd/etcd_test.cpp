@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/etcd_error.hpp"
 #include "etcd/client.hpp"
 #include "etcd/permissions.hpp"
 
@@ -18,20 +19,20 @@ struct ErrorCase {
 
 TEST(Errors, IsNotAuthorisedMatchesOnlyServerErrors) {
   const ErrorCase cases[] = {
-      {"NoToken", {ErrorCode::kInvalidArgument, "etcdserver: user name is empty"}, true},
-      {"BadToken", {ErrorCode::kUnauthenticated, "etcdserver: invalid auth token"}, true},
-      {"Denied", {ErrorCode::kPermissionDenied, "etcdserver: permission denied"}, true},
+      {"NoToken", etcd_error(ErrorCode::kInvalidArgument, "etcdserver: user name is empty"), true},
+      {"BadToken", etcd_error(ErrorCode::kUnauthenticated, "etcdserver: invalid auth token"), true},
+      {"Denied", etcd_error(ErrorCode::kPermissionDenied, "etcdserver: permission denied"), true},
       {"OldRevision",
-       {ErrorCode::kInvalidArgument, "etcdserver: revision of auth store is old"},
-       true},
-      {"HashWithoutRoot", {ErrorCode::kUnknown, "auth: permission denied"}, true},
-      {"HashWithoutUser", {ErrorCode::kUnknown, "auth: user name is empty"}, true},
-      {"HashWithUnknownUser", {ErrorCode::kUnknown, "auth: user not found"}, true},
+       etcd_error(ErrorCode::kInvalidArgument, "etcdserver: revision of auth store is old"), true},
+      {"HashWithoutRoot", etcd_error(ErrorCode::kUnknown, "auth: permission denied"), true},
+      {"HashWithoutUser", etcd_error(ErrorCode::kUnknown, "auth: user name is empty"), true},
+      {"HashWithUnknownUser", etcd_error(ErrorCode::kUnknown, "auth: user not found"), true},
       {"Refused", {ErrorCode::kUnavailable, "connection refused", Cause::kRefused}, false},
       {"Timeout",
-       {ErrorCode::kDeadlineExceeded, "etcdserver: permission denied", Cause::kTimeout},
+       {ErrorCode::kDeadlineExceeded, "etcdserver: permission denied", Cause::kTimeout,
+        ErrorReason::kPermissionDenied},
        false},
-      {"NoLeader", {ErrorCode::kUnavailable, "etcdserver: no leader"}, false},
+      {"NoLeader", etcd_error(ErrorCode::kUnavailable, "etcdserver: no leader"), false},
   };
   for (const auto& c : cases) {
     SCOPED_TRACE(c.name);
@@ -41,8 +42,8 @@ TEST(Errors, IsNotAuthorisedMatchesOnlyServerErrors) {
 
 TEST(Errors, RecognisesLearnerAndLeaderErrors) {
   EXPECT_TRUE(is_unsupported_for_learner(
-      {ErrorCode::kUnavailable, "etcdserver: rpc not supported for learner"}));
-  EXPECT_TRUE(is_no_leader({ErrorCode::kUnavailable, "etcdserver: no leader"}));
+      etcd_error(ErrorCode::kUnavailable, "etcdserver: rpc not supported for learner")));
+  EXPECT_TRUE(is_no_leader(etcd_error(ErrorCode::kUnavailable, "etcdserver: no leader")));
 }
 
 TEST(Alarms, AreParsedFromStatusErrors) {

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/etcd_error.hpp"
 #include "etcd/cluster_connection.hpp"
 #include "etcd/detail/complete_fields.hpp"
 #include "etcd/kv.hpp"
@@ -59,20 +60,22 @@ TEST(Outcome, IsUnknownIfTheChangeMayHaveBeenMade) {
       {"NoAnswer", {ErrorCode::kDeadlineExceeded, "no answer", Cause::kTimeout}, true},
       {"ConnectionBroke", {ErrorCode::kUnavailable, "reset", Cause::kReset}, true},
       {"PeerWentAway", {ErrorCode::kUnavailable, "goaway", Cause::kGoAway}, true},
-      {"LeaderChanged", {ErrorCode::kUnavailable, "etcdserver: leader changed"}, true},
-      {"ProposalTimedOut", {ErrorCode::kUnavailable, "etcdserver: request timed out"}, true},
+      {"LeaderChanged", etcd_error(ErrorCode::kUnavailable, "etcdserver: leader changed"), true},
+      {"ProposalTimedOut", etcd_error(ErrorCode::kUnavailable, "etcdserver: request timed out"),
+       true},
       {"LeaderFailedMeanwhile",
-       {ErrorCode::kUnavailable,
-        "etcdserver: request timed out, possibly due to previous leader failure"},
+       etcd_error(ErrorCode::kUnavailable,
+                  "etcdserver: request timed out, possibly due to previous leader failure"),
        true},
       {"Refused", {ErrorCode::kUnavailable, "connect: refused", Cause::kRefused}, false},
       {"NeverLeft", {ErrorCode::kUnavailable, "connect: timeout", Cause::kUnreachable}, false},
-      {"NoLeader", {ErrorCode::kUnavailable, "etcdserver: no leader"}, false},
+      {"NoLeader", etcd_error(ErrorCode::kUnavailable, "etcdserver: no leader"), false},
       {"NoSpace",
-       {ErrorCode::kResourceExhausted, "etcdserver: mvcc: database space exceeded"},
+       etcd_error(ErrorCode::kResourceExhausted, "etcdserver: mvcc: database space exceeded"),
        false},
-      {"TooLarge", {ErrorCode::kInvalidArgument, "etcdserver: request is too large"}, false},
-      {"Denied", {ErrorCode::kPermissionDenied, "etcdserver: permission denied"}, false},
+      {"TooLarge", etcd_error(ErrorCode::kInvalidArgument, "etcdserver: request is too large"),
+       false},
+      {"Denied", etcd_error(ErrorCode::kPermissionDenied, "etcdserver: permission denied"), false},
   };
   for (const auto& c : cases) {
     SCOPED_TRACE(c.name);

@@ -90,8 +90,7 @@ Task<Result<void>> RangePages::begin_page(Deadline deadline) {
                        Idempotency::kIdempotent, deadline);
   request.rest = &stream_;
   auto first = co_await connection_->call(request);
-  if (!first && returned_keys_ > 0 && first.error().code == ErrorCode::kOutOfRange &&
-      first.error().message.find("future revision") != std::string::npos) {
+  if (!first && returned_keys_ > 0 && first.error().reason == ErrorReason::kFutureRevision) {
     // The next endpoint lags behind: a linearizable read makes it catch up.
     options_.consistency = Consistency::kLinearizable;
     request.request = operation(options_).request_range().SerializeAsString();

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "async/retry.hpp"
+#include "base/etcd_error.hpp"
 #include "etcd/cluster_connection.hpp"
 #include "etcd/detail/paths.hpp"
 #include "wire/watch.pb.h"
@@ -61,15 +62,16 @@ Error Watch::on_cancelled(const wire::WatchResponse& response) {
   cancel_response_ = std::make_unique<wire::WatchResponse>(response);
   if (response.compact_revision() > 0) {
     compact_revision_ = response.compact_revision();
-    return {ErrorCode::kOutOfRange, "etcdserver: mvcc: required revision has been compacted"};
+    return etcd_error(ErrorCode::kOutOfRange,
+                      "etcdserver: mvcc: required revision has been compacted");
   }
   const auto& reason = response.cancel_reason();
   if (reason.find("permission denied") != std::string::npos)
-    return {ErrorCode::kPermissionDenied, "etcdserver: permission denied"};
+    return etcd_error(ErrorCode::kPermissionDenied, "etcdserver: permission denied");
   if (reason.find("invalid auth token") != std::string::npos)
-    return {ErrorCode::kUnauthenticated, "etcdserver: invalid auth token"};
+    return etcd_error(ErrorCode::kUnauthenticated, "etcdserver: invalid auth token");
   if (reason.empty()) return {ErrorCode::kCancelled, "watch is canceled by the server"};
-  return {ErrorCode::kCancelled, reason};
+  return etcd_error(ErrorCode::kCancelled, reason);
 }
 
 void Watch::drop_returned(wire::WatchResponse& response) {

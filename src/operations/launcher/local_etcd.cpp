@@ -213,7 +213,7 @@ Task<Result<void>> LocalEtcd::start(Deadline deadline) {
   for (int attempt = 1;; ++attempt) {
     auto started = co_await start_once(deadline);
     if (started || attempt == 3) co_return started;
-    if (started.error().message.find(kAddressInUse) == std::string::npos) co_return started;
+    if (started.error().reason != ErrorReason::kAddressInUse) co_return started;
     co_await stop_all(0s);
     state_->slots.clear();
   }
@@ -364,9 +364,12 @@ Task<Result<void>> LocalEtcd::ready(std::size_t i, Deadline deadline) {
                     slot.member.name + " did not join its cluster in time", Cause::kTimeout};
   }
   if (const auto& ended = *outcome) {
-    co_return Error{ErrorCode::kUnavailable,
-                    fmt::format("{} exited during startup, {}: {}", slot.member.name,
-                                to_string(*ended), last_line(slot.member.log_file))};
+    const auto line = last_line(slot.member.log_file);
+    const bool is_port_taken = line.find(kAddressInUse) != std::string::npos;
+    co_return Error{
+        ErrorCode::kUnavailable,
+        fmt::format("{} exited during startup, {}: {}", slot.member.name, to_string(*ended), line),
+        Cause::kNone, is_port_taken ? ErrorReason::kAddressInUse : ErrorReason::kNone};
   }
   slot.notify.reset();
   co_return Result<void>{};

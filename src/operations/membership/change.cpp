@@ -50,9 +50,9 @@ Task<Result<void>> add(etcd::MemberConnections& connections, NewMember joining) 
   etcd::Membership membership(connections.cluster());
   etcd::MemberAddOptions options{.peer_urls = std::move(joining.peer_urls), .learner = true};
   const auto reply = co_await membership.add(std::move(options), connections.deadline());
-  if (!reply && reply.error().message.find("unhealthy cluster") != std::string::npos)
+  if (!reply && reply.error().reason == ErrorReason::kUnhealthyCluster)
     co_return not_yet("etcd only adds a member after the voters have been connected for 5 s");
-  if (!reply && reply.error().message.find("too many learner") != std::string::npos) {
+  if (!reply && reply.error().reason == ErrorReason::kTooManyLearners) {
     co_return Error{ErrorCode::kFailedPrecondition,
                     "the cluster has as many learners as --max-learners allows: promote or remove "
                     "one, or start all members with a higher limit"};
@@ -63,8 +63,7 @@ Task<Result<void>> add(etcd::MemberConnections& connections, NewMember joining) 
 // `state` is the cluster before the request.
 Result<void> explain_promotion(const Result<void>& promoted, MemberId id,
                                const etcd::ClusterState& state) {
-  const bool is_behind =
-      !promoted && promoted.error().message.find("in sync with leader") != std::string::npos;
+  const bool is_behind = !promoted && promoted.error().reason == ErrorReason::kLearnerBehind;
   const auto* const learner = state.find(id);
   if (!is_behind || learner == nullptr) return promoted;
   return not_yet(fmt::format("{} has applied {} of {} entries", learner->title(),
@@ -167,7 +166,8 @@ class StepWatch {
     if (now - begun_ >= limit) {
       if (error.code == ErrorCode::kFailedPrecondition) return error;
       return Error{ErrorCode::kDeadlineExceeded,
-                   fmt::format("gave up after {}: {}", human_duration(limit), error.message)};
+                   fmt::format("gave up after {}: {}", human_duration(limit), error.message),
+                   Cause::kNone, error.reason};
     }
     if (options_.on_wait && now - reported_ >= kReportInterval && error.message != last_report_) {
       reported_ = now;

@@ -251,8 +251,9 @@ void CurlThread::serve() {
 }
 
 Error curl_error(const Transfer& transfer, const std::string& doing) {
-  const auto make = [&](ErrorCode code, Cause cause, std::string_view text) {
-    return Error{code, fmt::format("{}: {}", doing, text), cause};
+  const auto make = [&](ErrorCode code, Cause cause, std::string_view text,
+                        ErrorReason reason = ErrorReason::kNone) {
+    return Error{code, fmt::format("{}: {}", doing, text), cause, reason};
   };
   // Not libcurl's own text, which may quote the server's message and with it our request.
   const std::string_view generic = curl().easy_strerror(transfer.code);
@@ -268,12 +269,15 @@ Error curl_error(const Transfer& transfer, const std::string& doing) {
       return make(ErrorCode::kDeadlineExceeded, Cause::kTimeout, "no response in time");
     case CURLE_PEER_FAILED_VERIFICATION:
       return make(ErrorCode::kUnavailable, Cause::kTls,
-                  fmt::format("its certificate is not accepted ({})", transfer.error));
+                  fmt::format("its certificate is not accepted ({})", transfer.error),
+                  ErrorReason::kCertificate);
     case CURLE_SSL_CONNECT_ERROR:
       return make(ErrorCode::kUnavailable, Cause::kTls, "TLS handshake failed");
     case CURLE_USE_SSL_FAILED:
-      return make(ErrorCode::kUnavailable, Cause::kTls, "the server does not offer STARTTLS");
+      return make(ErrorCode::kUnavailable, Cause::kTls, "the server does not offer STARTTLS",
+                  ErrorReason::kNoStartTls);
     case CURLE_SSL_CACERT_BADFILE:
+      return make(ErrorCode::kInvalidArgument, Cause::kLocal, generic, ErrorReason::kCertificate);
     case CURLE_SSL_CERTPROBLEM:
       return make(ErrorCode::kInvalidArgument, Cause::kLocal, generic);
     case CURLE_GOT_NOTHING:

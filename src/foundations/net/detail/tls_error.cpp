@@ -140,15 +140,35 @@ bool is_tls(std::string_view bytes) {
   return first >= 20 && first <= 24 && (bytes.size() < 2 || bytes[1] == 3);
 }
 
-Error tls(std::string_view doing, std::string_view what) {
-  return Error{ErrorCode::kUnavailable, fmt::format("{}: TLS: {}", doing, what), Cause::kTls};
+ErrorReason reason_of_alert(int alert) {
+  switch (alert) {
+    case SSL_AD_CERTIFICATE_REQUIRED:
+    case SSL_AD_BAD_CERTIFICATE:
+    case SSL_AD_CERTIFICATE_EXPIRED:
+    case SSL_AD_CERTIFICATE_REVOKED:
+    case SSL_AD_CERTIFICATE_UNKNOWN:
+    case SSL_AD_UNSUPPORTED_CERTIFICATE:
+    case SSL_AD_UNKNOWN_CA:
+    case SSL_AD_HANDSHAKE_FAILURE:
+    case SSL_AD_UNRECOGNIZED_NAME:
+      return ErrorReason::kCertificate;
+    default:
+      return ErrorReason::kNone;
+  }
+}
+
+Error tls(std::string_view doing, std::string_view what, ErrorReason reason = ErrorReason::kNone) {
+  return Error{ErrorCode::kUnavailable, fmt::format("{}: TLS: {}", doing, what), Cause::kTls,
+               reason};
 }
 
 }  // namespace
 
 Error explain(std::string_view doing, const TlsFailure& failure, WallTime now) {
-  if (failure.refused && failure.verify_error != X509_V_OK) return tls(doing, refusal(failure));
-  if (failure.alert >= 0) return tls(doing, alert_text(failure, now));
+  if (failure.refused && failure.verify_error != X509_V_OK)
+    return tls(doing, refusal(failure), ErrorReason::kCertificate);
+  if (failure.alert >= 0)
+    return tls(doing, alert_text(failure, now), reason_of_alert(failure.alert));
   if (!failure.first_bytes.empty() && !is_tls(failure.first_bytes)) {
     return tls(doing, "the peer does not speak TLS (is it plain http?)");
   }

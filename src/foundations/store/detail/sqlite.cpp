@@ -26,7 +26,8 @@ Error sqlite_error(sqlite3* handle, int code) {
       return {ErrorCode::kUnavailable, "the file or its directory is read-only", Cause::kLocal};
     case SQLITE_BUSY:
     case SQLITE_LOCKED:
-      return {ErrorCode::kUnavailable, "another process has locked the file", Cause::kLocal};
+      return {ErrorCode::kUnavailable, "another process has locked the file", Cause::kLocal,
+              ErrorReason::kFileLocked};
     case SQLITE_CORRUPT:
     case SQLITE_NOTADB:
       return {ErrorCode::kDataLoss, message, Cause::kLocal};

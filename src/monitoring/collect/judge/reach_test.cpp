@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/etcd_error.hpp"
 #include "collect/judge/judge.hpp"
 
 namespace etcdmon::collect {
@@ -16,6 +17,7 @@ constexpr SteadyTime kNow{1'000s};
 constexpr SteadyTime kAsked = kNow - 910ms;
 
 Error error(Cause cause, ErrorCode code = ErrorCode::kUnavailable, std::string message = "why") {
+  if (cause == Cause::kNone) return etcd_error(code, std::move(message));
   return {code, std::move(message), cause};
 }
 

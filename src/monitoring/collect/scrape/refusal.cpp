@@ -23,7 +23,7 @@ bool is_temporary(const Error& error) {
       return true;
     case ErrorCode::kUnknown:
       // During an election or a transfer of leadership.
-      return error.message.find("raft proposal dropped") != std::string::npos;
+      return error.reason == ErrorReason::kProposalDropped;
     default:
       return false;
   }

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/etcd_error.hpp"
 #include "collect/scrape/test_clock.hpp"
 
 namespace etcdmon::collect {
@@ -17,7 +18,7 @@ model::ProbeOutcome failed(Duration sent, Error error, Duration took = 1ms) {
   return {at(sent), at(sent + took), std::move(error)};
 }
 const Error kTimedOut{ErrorCode::kDeadlineExceeded, "no answer in time", Cause::kTimeout};
-const Error kDenied{ErrorCode::kPermissionDenied, "etcdserver: permission denied"};
+const Error kDenied = etcd_error(ErrorCode::kPermissionDenied, "etcdserver: permission denied");
 
 TEST(Refusal, IsLoggedOnceAndTriedAgainEveryHour) {
   Refusal refusal;
@@ -37,12 +38,12 @@ TEST(Refusal, TemporaryErrorsAreNone) {
   const std::vector<Error> table = {
       kTimedOut,
       {ErrorCode::kUnavailable, "connection refused", Cause::kRefused},
-      {ErrorCode::kUnavailable, "etcdserver: no leader"},
-      {ErrorCode::kUnavailable, "etcdserver: request timed out"},
-      {ErrorCode::kResourceExhausted, "etcdserver: too many requests"},
-      {ErrorCode::kResourceExhausted, "etcdserver: mvcc: database space exceeded"},
-      {ErrorCode::kDataLoss, "etcdserver: corrupt cluster"},
-      {ErrorCode::kUnknown, "raft proposal dropped"},
+      etcd_error(ErrorCode::kUnavailable, "etcdserver: no leader"),
+      etcd_error(ErrorCode::kUnavailable, "etcdserver: request timed out"),
+      etcd_error(ErrorCode::kResourceExhausted, "etcdserver: too many requests"),
+      etcd_error(ErrorCode::kResourceExhausted, "etcdserver: mvcc: database space exceeded"),
+      etcd_error(ErrorCode::kDataLoss, "etcdserver: corrupt cluster"),
+      etcd_error(ErrorCode::kUnknown, "raft proposal dropped"),
   };
   for (const auto& error : table) {
     Refusal refusal;

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/etcd_error.hpp"
 #include "collect/schedule.hpp"
 
 namespace etcdmon::collect::test {
@@ -19,7 +20,7 @@ namespace {
 const Error kConnectionRefused{ErrorCode::kUnavailable, "connect: connection refused",
                                Cause::kRefused};
 
-const Error kNoLogin{ErrorCode::kInvalidArgument, "etcdserver: user name is empty"};
+const Error kNoLogin = etcd_error(ErrorCode::kInvalidArgument, "etcdserver: user name is empty");
 
 std::vector<std::string> urls_of(const Recording& recording,
                                  const std::vector<std::string>& members) {

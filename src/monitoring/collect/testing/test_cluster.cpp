@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include "base/etcd_error.hpp"
 #include "base/testing/text_fault.hpp"
 #include "collect/scrape/derive.hpp"
 #include "model/service.hpp"
@@ -19,9 +20,9 @@ namespace {
 
 const Error kRefusedError{ErrorCode::kUnavailable, "connect: connection refused", Cause::kRefused};
 const Error kTimeoutError{ErrorCode::kDeadlineExceeded, "no answer within 900ms", Cause::kTimeout};
-const Error kDenied{ErrorCode::kPermissionDenied, "etcdserver: permission denied", Cause::kNone};
-const Error kUnknownToken{ErrorCode::kUnauthenticated, "etcdserver: invalid auth token",
-                          Cause::kNone};
+const Error kDenied = etcd_error(ErrorCode::kPermissionDenied, "etcdserver: permission denied");
+const Error kUnknownToken =
+    etcd_error(ErrorCode::kUnauthenticated, "etcdserver: invalid auth token");
 
 bool refuses(Mode mode) {
   return mode == Mode::kNotAllowed || mode == Mode::kNoToken;

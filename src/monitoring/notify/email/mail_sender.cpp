@@ -36,13 +36,10 @@ std::string_view tls_fix(const net::Mail& mail, const net::MailReply& reply) {
   using enum net::SmtpSecurity;
   constexpr int kMustUseTls = 530;
   constexpr int kPortWithImplicitTls = 465;
-  const auto says = [&reply](std::string_view text) {
-    return reply.error.message.find(text) != std::string::npos;
-  };
-  if (says("its certificate is not accepted") || says("CA cert"))
+  if (reply.error.reason == ErrorReason::kCertificate)
     return "set the channel's `ca_file` to the CA that signed the server's certificate, and "
            "`smtp_server` to a name in that certificate";
-  if (says("does not offer STARTTLS"))
+  if (reply.error.reason == ErrorReason::kNoStartTls)
     return "to send without encryption, set the channel's `tls: none`";
   if (mail.security == kImplicit && reply.error.cause == Cause::kTls)
     return "if this port uses STARTTLS, set the channel's `tls: starttls`";

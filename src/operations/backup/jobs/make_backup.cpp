@@ -232,7 +232,9 @@ Result<MadeBackup> make_backup(Archive& archive, const BackupOrder& order) {
     for (const auto& name : expired) archive.job().warn("deleted expired backup " + name);
   }
   if (made || archive.job().check()) return made;
-  if (archive.job().stop()) return Error{ErrorCode::kCancelled, "interrupted; nothing was stored"};
+  if (archive.job().stop())
+    return Error{ErrorCode::kCancelled, "interrupted; nothing was stored", Cause::kNone,
+                 ErrorReason::kBackupInterrupted};
   made.error().message += "; nothing was stored";
   return made;
 }

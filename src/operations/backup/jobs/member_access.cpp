@@ -48,8 +48,7 @@ Task<Result<void>> read_any_key(etcd::ClusterConnection& connection) {
 }
 
 Error with_missing_role(Error error, const std::string& user) {
-  if (error.cause != Cause::kNone || error.message.find("permission denied") == std::string::npos)
-    return error;
+  if (error.reason != ErrorReason::kPermissionDenied) return error;
   error.message = fmt::format(
       "a snapshot needs etcd's root role, which {} does not have ({}). Set `privileged` in the "
       "cluster's configuration to a user with that role; `etcd-monitor check permissions` shows "

@@ -17,7 +17,7 @@ RestoreVerdict not_restored(const std::string& why) {
 
 // Other handshakes may fail only because a member is starting.
 bool is_about_certificate(const Error& error) {
-  return error.cause == Cause::kTls && error.message.find("certificate") != std::string::npos;
+  return error.cause == Cause::kTls && error.reason == ErrorReason::kCertificate;
 }
 
 }  // namespace
@@ -118,7 +118,7 @@ RestoreVerdict v2_not_restored() {
 }
 
 bool is_wrong_password(const Error& error) {
-  return error.message.find("etcdserver: authentication failed") != std::string::npos;
+  return error.reason == ErrorReason::kWrongPassword;
 }
 
 RestoreVerdict judge_wrong_password(const std::string& user) {

@@ -35,7 +35,8 @@ Error needs_decision(const Survivor& survivor, const Result<RestoreSource>& back
   text += ". " + offer + "\n";
   if (!backup)
     return {ErrorCode::kFailedPrecondition,
-            text + "No backup can be used: " + backup.error().message};
+            text + "No backup can be used: " + backup.error().message, Cause::kNone,
+            backup.error().reason};
   const auto& record = backup->contents.record;
   if (!backup->extraction.empty()) {
     return {ErrorCode::kFailedPrecondition,
@@ -114,10 +115,12 @@ Result<RestoreSource> as_fallback(Result<RestoreSource> other, const Error& stor
   if (!other && other.error().code == ErrorCode::kFailedPrecondition) {
     return Error{ErrorCode::kFailedPrecondition,
                  fmt::format("{}\n`backup_directory` was searched because {}",
-                             other.error().message, stored.message)};
+                             other.error().message, stored.message),
+                 Cause::kNone, stored.reason};
   }
   if (!other) {
-    return Error{stored.code, fmt::format("{}; {}", stored.message, other.error().message)};
+    return Error{stored.code, fmt::format("{}; {}", stored.message, other.error().message),
+                 Cause::kNone, other.error().reason};
   }
   other->notes.push_back(
       fmt::format("This snapshot is from `backup_directory`, because {}.", stored.message));

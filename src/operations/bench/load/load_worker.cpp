@@ -370,10 +370,7 @@ void LoadWorker::on_end(Call& call, const Error* error) {
   if (error != nullptr) {
     if (error->code == ErrorCode::kUnauthenticated && options_.token != nullptr)
       connections_[client.connection].token_rejected = true;
-    if (error->code == ErrorCode::kResourceExhausted &&
-        error->message.find("database space exceeded") != std::string::npos) {
-      shared_.no_space = true;
-    }
+    if (error->reason == ErrorReason::kNoSpace) shared_.no_space = true;
     fail(client, error->code, error->message);
   } else if (call.kind == Call::Kind::kStream) {
     fail(client, ErrorCode::kUnavailable, "the member closed the stream");

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/etcd_error.hpp"
 #include "etcd/cluster_connection.hpp"
 #include "etcd/detail/paths.hpp"
 #include "wire/auth.pb.h"
@@ -13,7 +14,6 @@ namespace etcdmon::etcd {
 namespace {
 
 constexpr std::string_view kLoggingIn = "logging in as ";
-constexpr std::string_view kAuthNotEnabled = "etcdserver: authentication is not enabled";
 
 // Retrying a rejected password soon is useless; retrying an overloaded cluster is not.
 constexpr std::chrono::seconds kRefusedWait{30};
@@ -166,7 +166,7 @@ Task<Result<std::string>> TokenSource::renew(rpc::Connection& connection, std::s
     if (token_.empty() && !last_error_) last_error_ = error;
     co_return error;
   }
-  if (fixed_) co_return Error{ErrorCode::kUnauthenticated, "etcdserver: invalid auth token"};
+  if (fixed_) co_return etcd_error(ErrorCode::kUnauthenticated, "etcdserver: invalid auth token");
   const auto now = std::chrono::steady_clock::now();
   const bool must_wait = failed_at_.empty() || failed_at_.contains(address);
   if (must_wait && now < not_before_ && last_error_) co_return *last_error_;
@@ -269,8 +269,7 @@ Task<Result<std::string>> TokenSource::authenticate(rpc::Connection& connection,
   rpc::Call call{path::kAuthenticate, request.SerializeAsString(), deadline};
   auto message = co_await connection.unary(std::move(call));
   if (!message) {
-    if (message.error().code == ErrorCode::kFailedPrecondition &&
-        message.error().message.find(kAuthNotEnabled) != std::string::npos) {
+    if (message.error().reason == ErrorReason::kAuthNotEnabled) {
       co_return std::string{};
     }
     co_return with_context(std::move(message).error(), std::string(kLoggingIn) + credentials_.user);

@@ -106,7 +106,8 @@ Task<Result<std::string>> call_authenticated(rpc::Connection& connection,
   // The member's "user name is empty" would suggest that no user is configured.
   if (!renewed && token.empty() &&
       (!is_not_authorised(renewed.error()) || is_unknown_user(response.error())))
-    co_return Error{ErrorCode::kUnauthenticated, renewed.error().message};
+    co_return Error{ErrorCode::kUnauthenticated, renewed.error().message, Cause::kNone,
+                    renewed.error().reason};
   if (!renewed || *renewed == token) co_return response;
   // Empty if authentication was turned off meanwhile: etcd 3.4 then rejects any token.
   metadata.clear();

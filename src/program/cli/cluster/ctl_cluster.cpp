@@ -129,7 +129,7 @@ Result<app::ClusterSettings> load_service_cluster(CtlCall& call, const ctl::Flag
                                                   const Error& error,
                                                   const config::ReadFile& read_file) {
   const auto name = call.monitor_flags.find("--cluster-name");
-  if (name == call.monitor_flags.end() || !error.message.starts_with("unknown cluster"))
+  if (name == call.monitor_flags.end() || error.reason != ErrorReason::kUnknownCluster)
     return error;
   config::ParsedFlags given;
   for (const char* const flag : {"endpoints", "discovery-srv"})

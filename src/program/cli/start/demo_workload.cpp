@@ -92,8 +92,7 @@ Task<Result<void>> fill_demo_database(etcd::ClusterConnection& connection) {
     etcd::PutOptions page{.key = "/shop/cache/catalog", .value = std::string(kValueSize, 'x')};
     const auto put = co_await kv.put(std::move(page), demo_request_deadline());
     if (put) continue;
-    if (put.error().message.find("database space exceeded") == std::string::npos)
-      co_return put.error();
+    if (put.error().reason != ErrorReason::kNoSpace) co_return put.error();
     co_return Result<void>{};
   }
   co_return Error{ErrorCode::kFailedPrecondition,

@@ -11,6 +11,7 @@
 #include "base/shell_word.hpp"
 #include "cli/command/command.hpp"
 #include "cli/status/check.hpp"
+#include "etcd/client.hpp"
 #include "etcd/endpoint_connection.hpp"
 #include "etcd/endpoint_race.hpp"
 #include "etcd/errors.hpp"
@@ -55,9 +56,10 @@ bool any_member_answered(const std::vector<Permission>& permissions) {
 // Empty also if the login has failed for another reason, such as a missing quorum.
 std::string rejection_of(const etcd::TokenSource& tokens) {
   const auto error = etcd::last_login_error(tokens);
-  if (!error) return {};
-  const auto reason = error->message.rfind("authentication failed");
-  return reason == std::string::npos ? std::string() : error->message.substr(reason);
+  if (!error || error->reason != ErrorReason::kWrongPassword) return {};
+  const auto text = etcd::login_failure(*error).value_or(error->message);
+  constexpr std::string_view kPrefix = "etcdserver: ";
+  return std::string(text.starts_with(kPrefix) ? text.substr(kPrefix.size()) : text);
 }
 
 Task<LoginPermissions> ask(etcd::EndpointConnection& link, etcd::LoginToCheck login,

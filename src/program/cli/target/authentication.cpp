@@ -21,7 +21,7 @@ Task<std::optional<bool>> authentication_at(net::Resolver& resolver,
   const auto token = co_await link.client().token(no_token, deadline);
   co_await link.close();
   if (token) co_return !token->empty();
-  if (token.error().message.find("authentication failed") != std::string::npos) co_return true;
+  if (token.error().reason == ErrorReason::kWrongPassword) co_return true;
   co_return std::nullopt;
 }
 

@@ -187,7 +187,8 @@ Error MonitorClient::refusal(std::string_view path, const net::HttpReply& reply)
             ? ":"
             : ". Set ETCD_MONITOR_TOKEN to a token from `etcd-monitor token create`, or";
     return {ErrorCode::kPermissionDenied,
-            fmt::format("this command needs a credential{} {}", other, advice)};
+            fmt::format("this command needs a credential{} {}", other, advice), Cause::kNone,
+            ErrorReason::kNeedsCredential};
   }
   if (reply.status == 401 && address_.token.empty())
     detail = fmt::format(
@@ -197,7 +198,10 @@ Error MonitorClient::refusal(std::string_view path, const net::HttpReply& reply)
         shown_url());
   else if (reply.status == 401)
     detail += ": the token may have expired or been revoked";
-  return {code_of(reply.status), in_command_line_terms(std::move(detail), choice_.flags)};
+  // The API has no field that tells a missing credential from a missing role.
+  const bool needs_credential = detail.find("a credential") != std::string::npos;
+  return {code_of(reply.status), in_command_line_terms(std::move(detail), choice_.flags),
+          Cause::kNone, needs_credential ? ErrorReason::kNeedsCredential : ErrorReason::kNone};
 }
 
 Result<std::string> MonitorClient::with_whole_id(std::string_view path) const {

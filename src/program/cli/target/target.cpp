@@ -109,7 +109,8 @@ Result<std::size_t> select_cluster(const std::vector<std::string>& names, const 
                                        : fmt::format("unknown cluster \"{}\"", *wanted);
   const auto known = names.empty() ? "none" : fmt::format("{}", fmt::join(names, ", "));
   return Error{ErrorCode::kInvalidArgument,
-               printable_line(fmt::format("{}; known clusters: {}", fault, known))};
+               printable_line(fmt::format("{}; known clusters: {}", fault, known)), Cause::kNone,
+               wanted == nullptr ? ErrorReason::kNone : ErrorReason::kUnknownCluster};
 }
 
 Result<std::size_t> select_cluster(const app::Settings& settings, const std::string* wanted,

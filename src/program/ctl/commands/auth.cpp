@@ -17,18 +17,14 @@ namespace etcdmon::ctl {
 
 namespace {
 
-bool has_text(const Error& error, std::string_view text) {
-  return error.message.find(text) != std::string::npos;
-}
-
 // etcd requires a user "root" with the role "root". Like etcdctl, creates and grants the role if it
 // is missing.
 Task<Result<void>> enable(CommandContext& context) {
   etcd::Auth auth(context.cluster());
   auto enabled = co_await auth.enable(context.deadline());
-  if (!enabled && has_text(enabled.error(), "root user does not have root role")) {
+  if (!enabled && enabled.error().reason == ErrorReason::kRootRoleMissing) {
     const auto added = co_await auth.role_add("root", context.deadline());
-    if (!added && !has_text(added.error(), "role name already exists")) co_return added.error();
+    if (!added && added.error().reason != ErrorReason::kRoleExists) co_return added.error();
     etcd::UserRole root{"root", "root"};
     const auto granted = co_await auth.grant_role(std::move(root), context.deadline());
     if (!granted) co_return granted.error();

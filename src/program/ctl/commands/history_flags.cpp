@@ -270,7 +270,7 @@ Task<Parsed<recovery::FoundDeletions>> find_deletions(CommandContext& context, s
     return resolve_in_history(context, command, request, history, wrong);
   };
   auto found = co_await recovery::search_deletions(reader, std::move(question), std::move(resolve));
-  if (!found && recovery::is_history_failure(found.error()))
+  if (!found && found.error().reason == ErrorReason::kHistoryUnreadable)
     found.error().message += "; --file uses a backup or a saved file instead";
   if (found && flags.is_set("rev")) {
     co_await recovery::keep_deleted_values(reader, found->target);

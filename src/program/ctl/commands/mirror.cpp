@@ -7,6 +7,7 @@
 #include "ctl/commands/arguments.hpp"
 #include "ctl/commands/commands.hpp"
 #include "ctl/context/command_context.hpp"
+#include "etcd/errors.hpp"
 #include "etcd/range_pages.hpp"
 #include "etcd/watch.hpp"
 #include "wire/rpc.pb.h"
@@ -29,11 +30,6 @@ struct KeyMapping {
     return from == to ? key : to + key.substr(std::min(key.size(), from.size()));
   }
 };
-
-bool is_too_large(const Error& error) {
-  return error.message.find("request is too large") != std::string::npos ||
-         error.message.find("larger than max") != std::string::npos;
-}
 
 // Removes the second half of the operations, and returns it.
 wire::TxnRequest split_off_half(wire::TxnRequest& request) {
@@ -78,7 +74,7 @@ class Destination {
     while (!unsent.empty()) {
       auto request = unsent.back();
       const auto reply = co_await kv_.idempotent_txn(std::move(request), context_.deadline());
-      if (!reply && is_too_large(reply.error()) && unsent.back().success_size() > 1) {
+      if (!reply && etcd::is_too_large(reply.error()) && unsent.back().success_size() > 1) {
         auto second = split_off_half(unsent.back());
         unsent.insert(unsent.end() - 1, std::move(second));
         continue;

@@ -93,7 +93,7 @@ Task<Result<std::int64_t>> PastKeys::count(etcd::KeyRange range, std::int64_t re
 Task<Result<bool>> PastKeys::is_compacted(std::int64_t revision) {
   auto any = etcd::KeyRange::one(options_.any_key);
   const auto read = co_await count(std::move(any), revision);
-  if (!read && read.error().message.find("compacted") == std::string::npos) co_return read.error();
+  if (!read && read.error().reason != ErrorReason::kCompacted) co_return read.error();
   co_return !read;
 }
 
@@ -115,7 +115,9 @@ Task<Result<void>> PastKeys::find_revisions() {
     if (!is_gone) co_return is_gone.error();
     if (*is_gone) last_gone = next;
   }
-  if (last_gone == revision_) co_return Error{ErrorCode::kOutOfRange, "etcd has just compacted"};
+  if (last_gone == revision_)
+    co_return Error{ErrorCode::kOutOfRange, "etcd has just compacted", Cause::kNone,
+                    ErrorReason::kCompacted};
   oldest_ = last_gone + 1;
   co_return Result<void>{};
 }
@@ -128,8 +130,7 @@ Task<Result<std::size_t>> PastKeys::get_in_transaction(std::span<const etcd::Get
   for (const auto& read : reads.first(size)) *request.add_success() = etcd::operation(read);
   etcd::Kv kv(cluster_.cluster());
   auto reply = co_await kv.txn(std::move(request), cluster_.deadline());
-  if (!reply && size > 1 &&
-      reply.error().message.find("too many operations") != std::string::npos) {
+  if (!reply && size > 1 && reply.error().reason == ErrorReason::kTooManyOperations) {
     reads_per_request_ = size / 2;
     co_return std::size_t{0};
   }

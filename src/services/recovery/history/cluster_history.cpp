@@ -374,11 +374,8 @@ Error history_failure(const Error& error) {
     advice = ". This needs the root role or, outside Kubernetes, the permission to read the prefix";
   if (error.code == ErrorCode::kResourceExhausted)
     advice = ". This needs a temporary snapshot, and --snapshot-dir selects another directory";
-  return {error.code, fmt::format("{}: {}{}", kCannotRead, error.message, advice)};
-}
-
-bool is_history_failure(const Error& error) {
-  return error.message.starts_with(kCannotRead);
+  return {error.code, fmt::format("{}: {}{}", kCannotRead, error.message, advice), Cause::kNone,
+          ErrorReason::kHistoryUnreadable};
 }
 
 }  // namespace etcdmon::recovery

@@ -31,12 +31,11 @@ struct ClusterHistoryOptions {
 /// If that costs more than a snapshot, or fails, the result is a snapshot. On Linux its file is in
 /// no directory, so it does not outlast the process.
 ///
-/// Errors: see is_history_failure().
+/// Errors: see history_failure().
 Task<Result<SharedDatabase>> read_cluster_history(etcd::MemberConnections& cluster,
                                                   ClusterHistoryOptions options);
 
-/// Adds what reading the history needs.
+/// Adds what reading the history needs, and sets the reason kHistoryUnreadable.
 Error history_failure(const Error& error);
-bool is_history_failure(const Error& error);
 
 }  // namespace etcdmon::recovery

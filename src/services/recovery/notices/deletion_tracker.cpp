@@ -166,7 +166,7 @@ Task<> DeletionTracker::inspect(Cluster& cluster, Fall fall, double limit) {
   if (!losses) {
     // A revision from the future has the same error code.
     deletion.is_compacted = cluster.counts.compact_revision() > deletion.intact_revision ||
-                            losses.error().message.find("compacted") != std::string::npos;
+                            losses.error().reason == ErrorReason::kCompacted;
     parts_.logger.info("the number of keys has fallen, but their prefixes cannot be read",
                        {{"cluster", cluster.name}, {"why", losses.error().message}});
   }

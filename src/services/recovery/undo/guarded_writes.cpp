@@ -4,6 +4,7 @@
 #include <deque>
 #include <utility>
 
+#include "etcd/errors.hpp"
 #include "recovery/undo/cluster_checks.hpp"
 #include "wire/rpc.pb.h"
 
@@ -49,10 +50,7 @@ wire::TxnRequest write_if_all_unchanged(const PendingEntries& pending, std::size
 }
 
 bool exceeds_request_limit(const Error& error) {
-  const auto says = [&error](const char* text) {
-    return error.message.find(text) != std::string::npos;
-  };
-  return says("too many operations") || says("request is too large") || says("larger than max");
+  return error.reason == ErrorReason::kTooManyOperations || etcd::is_too_large(error);
 }
 
 // Removes the keys that have changed. A key with the planned value counts as written, since a

@@ -11,6 +11,7 @@
 #include "app/state_directory.hpp"
 #include "backup/changes/capture_directory.hpp"
 #include "backup/restore_choice.hpp"
+#include "base/etcd_error.hpp"
 #include "cli/cluster/backup/stored_clusters.hpp"
 #include "cli/command/interrupt.hpp"
 #include "cli/target/chosen_cluster.hpp"
@@ -87,11 +88,11 @@ Exit for_each_cluster(const BackupRequest& request, const ClusterWork& work) {
     backup::Job job(job_options(request.settings, *cluster, &interrupt.stop()));
     const auto done = work(job, *cluster, all);
     // Another message would only repeat the exit code.
-    if (!done && job.stop() && !done.error().message.starts_with("interrupted; "))
+    if (!done && job.stop() && done.error().reason != ErrorReason::kBackupInterrupted)
       return Exit::kInterrupted;
     const auto own = done ? *done : backup_failed(cluster->name, done.error());
     if (!done && job.stop()) return Exit::kInterrupted;
-    if (!done && done.error().message.ends_with(backup::kNoBackup)) name_stored_clusters(job);
+    if (!done && done.error().reason == ErrorReason::kNoBackup) name_stored_clusters(job);
     if (code == Exit::kOk || own == Exit::kFailed) code = own;
   }
   if (request.json && !all.empty()) {
@@ -103,9 +104,8 @@ Exit for_each_cluster(const BackupRequest& request, const ClusterWork& work) {
 
 Exit backup_failed(const std::string& cluster, const Error& error) {
   // The flags for etcd do not fix the connection to a bucket.
-  const bool is_from_etcd = error.message.find("can send a snapshot") != std::string::npos ||
-                            error.message.find("etcdserver: ") != std::string::npos ||
-                            error.message.starts_with("auth: ");
+  const bool is_from_etcd =
+      error.reason == ErrorReason::kNoSnapshotSource || is_etcd_reason(error.reason);
   print_warning("{}: {}", cluster,
                 is_from_etcd ? with_connection_hint(error.message) : error.message);
   return Exit::kFailed;

@@ -103,7 +103,8 @@ TEST(Doctor, ComparesTheConfiguration) {
                  {kUnknown, "cannot read"});
   expect_finding(judge_configuration(unread, health, Error{ErrorCode::kPermissionDenied, "401"}),
                  {kUnknown, "token create"});
-  const Error refused{ErrorCode::kPermissionDenied, "this needs a credential: sudo etcd-monitor"};
+  const Error refused{ErrorCode::kPermissionDenied, "this needs a credential: sudo etcd-monitor",
+                      Cause::kNone, ErrorReason::kNeedsCredential};
   expect_finding(judge_configuration(unread, health, refused), {kUnknown, "This needs a cred"});
 }
 

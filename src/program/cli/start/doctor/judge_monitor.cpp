@@ -114,7 +114,7 @@ Finding judge_refusal(const Expectation& expected, const openapi::Health& health
                                    health.version, expected.url, error.message);
   if (error.code != ErrorCode::kPermissionDenied) return unknown(summary);
   // These messages end with their own fix.
-  if (error.message.find("a credential") != std::string::npos) {
+  if (error.reason == ErrorReason::kNeedsCredential) {
     auto fix = error.message;
     fix.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(fix.front())));
     return unknown(fmt::format("etcd-monitor {} answers at {}, but refuses this user.",
