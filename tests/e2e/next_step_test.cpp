@@ -18,6 +18,7 @@
 #include "kit/temp_dir.hpp"
 #include "kit/versions.hpp"
 #include "launcher/reserved_port.hpp"
+#include "model/testing/all_checks.hpp"
 #include "model/testing/states.hpp"
 
 namespace etcdmon {

@@ -15,6 +15,7 @@
 #include "app/cluster_monitor.hpp"
 #include "app/cluster_options.hpp"
 #include "app/invocations.hpp"
+#include "model/testing/all_checks.hpp"
 
 namespace etcdmon {
 namespace {

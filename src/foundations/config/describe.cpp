@@ -334,17 +334,6 @@ Node schema_node(const Schema& schema) {
   return node;
 }
 
-void add_paths(const Schema& schema, const std::string& path, std::vector<std::string>& out) {
-  for (const auto& field : schema.fields()) {
-    const auto here = dotted(path, field.name);
-    if (field.nested == nullptr) {
-      out.push_back(here);
-    } else {
-      add_paths(field.nested(), here + (field.shape == Shape::kSections ? "[]" : ""), out);
-    }
-  }
-}
-
 }  // namespace
 
 Node dump(const Schema& schema, const void* options, Secrets secrets) {
@@ -394,12 +383,6 @@ std::string json_schema(const Schema& schema, std::string_view title) {
   node.set("title", Node::text_of(std::string(title)));
   for (auto& child : schema_node(schema).children) node.children.push_back(std::move(child));
   return to_json(node);
-}
-
-std::vector<std::string> paths_of(const Schema& schema) {
-  std::vector<std::string> out;
-  add_paths(schema, {}, out);
-  return out;
 }
 
 }  // namespace etcdmon::config

@@ -52,7 +52,4 @@ std::string markdown(const Schema& schema);
 /// JSON Schema (2020-12), for editors. No newline at the end.
 std::string json_schema(const Schema& schema, std::string_view title);
 
-/// The paths of all options; for entries of a list "clusters[].name". For tests of completeness.
-std::vector<std::string> paths_of(const Schema& schema);
-
 }  // namespace etcdmon::config

@@ -5,6 +5,7 @@
 
 #include "config/example_options.hpp"
 #include "config/loader.hpp"
+#include "config/testing/option_paths.hpp"
 
 namespace etcdmon::config {
 namespace {

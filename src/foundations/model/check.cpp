@@ -17,10 +17,6 @@ constexpr std::array kChecks = std::to_array<CheckDefinition>({
 
 }  // namespace
 
-std::span<const CheckDefinition> check_definitions() {
-  return kChecks;
-}
-
 const CheckDefinition& definition_of(Check check) {
   return kChecks.at(static_cast<std::size_t>(check));
 }

@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <optional>
-#include <span>
 #include <string_view>
 
 namespace etcdmon::model {
@@ -39,8 +38,6 @@ struct CheckDefinition {
   CheckSubject subject;
   CheckEffect effect;
 };
-/// In the order of the enumerators.
-std::span<const CheckDefinition> check_definitions();
 const CheckDefinition& definition_of(Check check);
 
 std::string_view name_of(Check check);

@@ -20,6 +20,7 @@
 #include "model/headline.hpp"
 #include "model/metric.hpp"
 #include "model/notification.hpp"
+#include "model/testing/all_checks.hpp"
 #include "model/verdict.hpp"
 #include "os/process.hpp"
 
@@ -74,10 +75,6 @@ TEST(Notification, NamesRoundTrip) {
   for (int i = 0; i <= static_cast<int>(NotificationKind::kTest); ++i)
     EXPECT_EQ(parse_notification_kind(name_of(static_cast<NotificationKind>(i))),
               static_cast<NotificationKind>(i));
-  for (int i = 0; i <= static_cast<int>(NotificationStatus::kResolved); ++i) {
-    const auto status = static_cast<NotificationStatus>(i);
-    EXPECT_EQ(parse_notification_status(name_of(status)), status);
-  }
   EXPECT_EQ(parse_notification_kind("nothing"), std::nullopt);
 }
 

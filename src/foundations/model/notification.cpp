@@ -57,9 +57,6 @@ std::optional<NotificationKind> parse_notification_kind(std::string_view name) {
 std::string_view name_of(NotificationStatus status) {
   return name_in(kStatuses, status);
 }
-std::optional<NotificationStatus> parse_notification_status(std::string_view name) {
-  return find_in(kStatuses, name);
-}
 
 const std::string& page_key(const NotifiedAlert& alert) {
   if (!alert.page.empty()) return alert.page;

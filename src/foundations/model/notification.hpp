@@ -33,7 +33,6 @@ std::optional<NotificationKind> parse_notification_kind(std::string_view name);
 
 enum class NotificationStatus : std::uint8_t { kFiring, kAcknowledged, kResolved };
 std::string_view name_of(NotificationStatus status);  ///< "firing"
-std::optional<NotificationStatus> parse_notification_status(std::string_view name);
 
 /// An alert as it was when the notification was made.
 struct NotifiedAlert {

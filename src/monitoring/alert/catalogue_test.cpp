@@ -16,6 +16,7 @@
 #include "base/testing/folders.hpp"
 #include "base/testing/patterns.hpp"
 #include "base/units.hpp"
+#include "model/testing/all_checks.hpp"
 
 namespace etcdmon::alert {
 namespace {

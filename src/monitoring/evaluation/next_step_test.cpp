@@ -12,6 +12,7 @@
 #include "alert/maintenance/progress.hpp"
 #include "alert/rule.hpp"
 #include "evaluation/testing/operated_cluster.hpp"
+#include "model/testing/all_checks.hpp"
 
 namespace etcdmon::evaluation {
 namespace {

@@ -207,12 +207,6 @@ Obstacles find_obstacles(const model::ClusterView& view, SteadyTime now) {
   return found;
 }
 
-std::string find_obstacle(const model::ClusterView& view, SteadyTime now) {
-  for (auto& obstacle : find_obstacles(view, now))
-    if (obstacle.reason != Wait::kBusyLeader) return std::move(obstacle.text);
-  return {};
-}
-
 std::optional<std::int64_t> compacted_revision(const model::ClusterView& view) {
   std::optional<double> largest;
   for (const auto& member : view.observation.members) {

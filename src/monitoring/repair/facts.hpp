@@ -31,9 +31,6 @@ std::vector<MemberId> find_down_members(const model::ClusterView& view);
 /// what the monitor does not know.
 Obstacles find_obstacles(const model::ClusterView& view, SteadyTime now);
 
-/// The text of the first of them that is not about a busy leader. Empty: there is none.
-std::string find_obstacle(const model::ClusterView& view, SteadyTime now);
-
 /// The largest revision up to which a member has compacted its history; nullopt: unknown.
 std::optional<std::int64_t> compacted_revision(const model::ClusterView& view);
 

@@ -21,6 +21,13 @@ model::ClusterView healthy_view() {
   return test::view_of(test::fragmented(), {kCheckedAt, test::now()});
 }
 
+// The text of the first obstacle that is not about a busy leader. Empty: there is none.
+std::string find_obstacle(const model::ClusterView& view, SteadyTime now) {
+  for (auto& obstacle : find_obstacles(view, now))
+    if (obstacle.reason != Wait::kBusyLeader) return std::move(obstacle.text);
+  return {};
+}
+
 TEST(Facts, FindWhateverIsWrongOrUnknown) {
   using View = model::ClusterView;
   struct Case {

@@ -12,6 +12,8 @@
 #include <gtest/gtest.h>
 
 #include "alert/engine.hpp"
+#include "base/etcd_error.hpp"
+#include "model/testing/all_checks.hpp"
 #include "model/testing/states.hpp"
 #include "repair/facts.hpp"
 #include "repair/testing/clusters.hpp"
@@ -145,10 +147,12 @@ const WaitCase kWaitCases[] = {
     {Wait::kNoLock, [](Site& s) { s.monitor.obstacles = {{Wait::kNoLock, "no PostgreSQL"}}; }},
     {Wait::kNoAccess,
      [](Site& s) {
-       s.monitor.access = Error{ErrorCode::kUnauthenticated, "authentication failed"};
+       s.monitor.access = etcd_error(ErrorCode::kUnauthenticated, "authentication failed");
      }},
     {Wait::kNoAccess,
-     [](Site& s) { s.monitor.access = Error{ErrorCode::kPermissionDenied, "permission denied"}; }},
+     [](Site& s) {
+       s.monitor.access = etcd_error(ErrorCode::kPermissionDenied, "etcdserver: permission denied");
+     }},
     {Wait::kOtherMonitor, &watch_under_two_names},
     {Wait::kNotSaved,
      [](Site& s) { s.monitor.at_moment = [](Moment at) { return at != Moment::kSave; }; }},
@@ -283,7 +287,7 @@ TEST(RepairWait, EveryVerdictThatBlocksARepairFiresItsAlert) {
 TEST(RepairWait, EndsWhenTheLoginWorksAgain) {
   Site site;
   site.monitor.evaluate();
-  site.monitor.access = Error{ErrorCode::kUnauthenticated, "authentication failed"};
+  site.monitor.access = etcd_error(ErrorCode::kUnauthenticated, "authentication failed");
   EXPECT_TRUE(site.run_until([&site] { return site.monitor.readiness.warning.has_value(); }));
   site.monitor.access = Error{ErrorCode::kUnavailable, "refused", Cause::kRefused};
   site.need(Kind::kRecoverSpace);

@@ -15,6 +15,7 @@
 #include "app/settings_reference.hpp"
 #include "base/testing/folders.hpp"
 #include "config/describe.hpp"
+#include "config/testing/option_paths.hpp"
 #include "config/yaml.hpp"
 
 namespace etcdmon::app {

@@ -76,7 +76,7 @@ struct ApiServerParts {
   metrics::Registry& registry;
   net::Resolver& resolver;
   net::OutboundTransport& outbound;  ///< to OIDC issuers and receivers of metrics
-  ViewSource& views;
+  interfaces::ViewSource& views;
   const RuleSource& rules;
   interfaces::AlertService& alerts;
   DeadLetterService& dead_letters;

@@ -44,13 +44,13 @@ constexpr std::size_t kMaxUnsentAudit = 10'000;
 constexpr std::size_t kMaxUnreadEvents = 8U << 20U;
 
 /// The names of the clusters, which this monitor does not watch.
-class UnwatchedClusters final : public ViewSource {
+class UnwatchedClusters final : public interfaces::ViewSource {
  public:
   explicit UnwatchedClusters(std::vector<std::string> names) : names_(std::move(names)) {}
 
   const std::vector<std::string>& clusters() const override { return names_; }
   model::ClusterViewPtr view(std::string_view /*cluster*/) const override { return nullptr; }
-  MonitorFacts monitor() const override {
+  interfaces::MonitorFacts monitor() const override {
     const auto now = SystemClock{}.now();
     return {.version = std::string(version()),
             .build = {},

@@ -9,6 +9,8 @@
 
 #include "alert/advice/testing/advised_cluster.hpp"
 #include "alert/rule.hpp"
+#include "base/etcd_error.hpp"
+#include "model/testing/all_checks.hpp"
 
 namespace etcdmon::alert {
 namespace {
@@ -39,8 +41,8 @@ TEST(Advice, EveryRuleAndCheckHasANextStep) {
 TEST(Advice, ALoginWithoutAnAnswerNeedsNoPermissions) {
   const std::pair<Error, bool> table[] = {
       {{ErrorCode::kDeadlineExceeded, "no response in time", Cause::kTimeout}, true},
-      {{ErrorCode::kUnavailable, "etcdserver: request timed out"}, true},
-      {{ErrorCode::kPermissionDenied, "etcdserver: permission denied"}, false}};
+      {etcd_error(ErrorCode::kUnavailable, "etcdserver: request timed out"), true},
+      {etcd_error(ErrorCode::kPermissionDenied, "etcdserver: permission denied"), false}};
   for (const auto& [error, waits] : table) {
     model::Observation seen;
     seen.login_error = error;

@@ -8,6 +8,7 @@
 
 #include "collect/testing/test_cluster.hpp"
 #include "model/rejections.hpp"
+#include "model/testing/all_checks.hpp"
 
 namespace etcdmon::collect {
 namespace {

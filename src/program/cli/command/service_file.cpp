@@ -12,13 +12,6 @@ namespace etcdmon::cli {
 
 namespace {
 
-constexpr auto kCommandsThatNeedSettings = std::to_array<std::string_view>(
-    {"config check",  "alerts test",     "backup list",  "backup now",     "backup check",
-     "backup delete", "backup verify",   "backup fetch", "backup extract", "backup restore-plan",
-     "fleet status",  "fleet hand-over", "state check",  "state backup",   "state repair",
-     "state restore", "token create",    "token list",   "token revoke",   "user add",
-     "user passwd",   "user list",       "user remove"});
-
 bool may_exist(std::string_view path, const config::ReadFile& read_file) {
   const auto text = read_file(std::string(path));
   return text || text.error().code != ErrorCode::kNotFound;
@@ -43,10 +36,6 @@ Result<bool> can_read_service_file(const config::ReadFile& read_file) {
 }
 
 }  // namespace
-
-std::span<const std::string_view> commands_that_need_settings() {
-  return kCommandsThatNeedSettings;
-}
 
 bool has_only_service_file(const config::ParsedFlags& given, const config::Environment& environment,
                            const config::ReadFile& read_file) {

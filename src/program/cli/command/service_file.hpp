@@ -5,7 +5,7 @@
 // otherwise not know.
 #pragma once
 
-#include <span>
+#include <array>
 #include <string>
 #include <string_view>
 
@@ -14,14 +14,19 @@
 namespace etcdmon::cli {
 
 /// The commands that have nothing to work on without settings, such as "backup list".
-std::span<const std::string_view> commands_that_need_settings();
+inline constexpr auto kCommandsThatNeedSettings = std::to_array<std::string_view>(
+    {"config check",  "alerts test",     "backup list",  "backup now",     "backup check",
+     "backup delete", "backup verify",   "backup fetch", "backup extract", "backup restore-plan",
+     "fleet status",  "fleet hand-over", "state check",  "state backup",   "state repair",
+     "state restore", "token create",    "token list",   "token revoke",   "user add",
+     "user passwd",   "user list",       "user remove"});
 
 /// Whether the service's file exists, as far as this user can tell, while no flag, variable or
 /// ./config.yaml sets anything.
 bool has_only_service_file(const config::ParsedFlags& given, const config::Environment& environment,
                            const config::ReadFile& read_file = config::read_file);
 
-/// Whether `command`, as in commands_that_need_settings(), is to run with the service's file.
+/// Whether `command`, as in kCommandsThatNeedSettings, is to run with the service's file.
 /// Errors: it is, but the file cannot be read.
 Result<bool> uses_service_file(std::string_view command, const Options& options,
                                const config::Environment& environment,

@@ -98,7 +98,7 @@ TEST(ServiceFile, HasAnUnknownClusterUnlessTheUserNamedAFileOrAnAddress) {
 }
 
 TEST(ServiceFile, ListsOnlyCommandsThatTakeAFile) {
-  for (const auto name : commands_that_need_settings()) {
+  for (const auto name : kCommandsThatNeedSettings) {
     const auto space = name.find(' ');
     const auto parent = command_named(name.substr(0, space));
     ASSERT_TRUE(parent) << name;

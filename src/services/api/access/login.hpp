@@ -19,8 +19,8 @@ namespace etcdmon::api {
 ///           before AccessControl::enable().
 class Login {
  public:
-  Login(AccessControl& access, Issuers& issuers, const ViewSource& views, const Clock& clock,
-        PublicUrl url)
+  Login(AccessControl& access, Issuers& issuers, const interfaces::ViewSource& views,
+        const Clock& clock, PublicUrl url)
       : access_(access), issuers_(issuers), views_(views), clock_(clock), url_(std::move(url)) {}
 
   void add_to(HttpRouter& router);
@@ -66,7 +66,7 @@ class Login {
 
   AccessControl& access_;
   Issuers& issuers_;
-  const ViewSource& views_;
+  const interfaces::ViewSource& views_;
   const Clock& clock_;
   PublicUrl url_;
   auth::LoginLinks links_;

@@ -169,7 +169,7 @@ void sort_silences(std::vector<Silence>& silences, WallTime now) {
   });
 }
 
-std::string status_page(const MonitorFacts& monitor) {
+std::string status_page(const interfaces::MonitorFacts& monitor) {
   JsonWriter out;
   out.begin_object().key("cluster").begin_object().member("status", "disabled");
   out.key("peers").begin_array().end_array().end_object();

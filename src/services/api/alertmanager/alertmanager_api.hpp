@@ -12,9 +12,9 @@
 #include "api/alerts/silences.hpp"
 #include "api/http/http_router.hpp"
 #include "api/http/public_url.hpp"
-#include "api/view_source.hpp"
 #include "async/task.hpp"
 #include "base/clock.hpp"
+#include "interfaces/view_source.hpp"
 #include "model/alert.hpp"
 
 namespace etcdmon::api::alertmanager {
@@ -32,7 +32,7 @@ struct ListedAlert {
 /// Lifetime: outlives the router that it was added to; so do the references.
 class AlertmanagerApi {
  public:
-  AlertmanagerApi(AlertService& service, Silences& silences, const ViewSource& views,
+  AlertmanagerApi(AlertService& service, Silences& silences, const interfaces::ViewSource& views,
                   const Clock& clock, PublicUrl url)
       : service_(service),
         silences_(silences),
@@ -58,7 +58,7 @@ class AlertmanagerApi {
 
   AlertService& service_;
   Silences& silences_;
-  const ViewSource& views_;
+  const interfaces::ViewSource& views_;
   const Clock& clock_;
   PublicUrl url_;
 };

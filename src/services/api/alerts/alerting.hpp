@@ -8,12 +8,12 @@
 
 #include "alert/routing/notification_router.hpp"
 #include "api/http/http_router.hpp"
-#include "api/view_source.hpp"
 #include "async/task.hpp"
 #include "base/clock.hpp"
 #include "base/json_writer.hpp"
 #include "base/result.hpp"
 #include "interfaces/alert_service.hpp"
+#include "interfaces/view_source.hpp"
 #include "notify/delivery_worker.hpp"
 #include "notify/test_message.hpp"
 #include "store/state_store.hpp"
@@ -38,7 +38,7 @@ std::string to_json(const notify::TestMessageResult& result);
 /// Lifetime: outlives the router that it was added to; so do the references.
 class Alerting {
  public:
-  Alerting(AlertService& service, const ViewSource& views, const Clock& clock)
+  Alerting(AlertService& service, const interfaces::ViewSource& views, const Clock& clock)
       : service_(service), views_(views), clock_(clock) {}
 
   void add_to(HttpRouter& router);
@@ -55,7 +55,7 @@ class Alerting {
   Task<net::Response> send_test_message(const net::Request& request);
 
   AlertService& service_;
-  const ViewSource& views_;
+  const interfaces::ViewSource& views_;
   const Clock& clock_;
 };
 

@@ -100,7 +100,7 @@ std::string_view incident_of(const model::AlertPtr& alert) {
 
 }  // namespace
 
-IncidentSummaries::IncidentSummaries(const ViewSource& views,
+IncidentSummaries::IncidentSummaries(const interfaces::ViewSource& views,
                                      const std::vector<const Incident*>& all)
     : views_(views) {
   for (const auto* const incident : all) {

@@ -9,10 +9,10 @@
 #include <vector>
 
 #include "alert/routing/notification_router.hpp"
-#include "api/view_source.hpp"
 #include "base/json_writer.hpp"
 #include "insight/incident/charts.hpp"
 #include "insight/incident/facts.hpp"
+#include "interfaces/view_source.hpp"
 #include "model/conclusion.hpp"
 #include "model/headline.hpp"
 #include "model/incident.hpp"
@@ -25,7 +25,8 @@ namespace etcdmon::api {
 class IncidentSummaries {
  public:
   /// `all`: also those of other clusters.
-  IncidentSummaries(const ViewSource& views, const std::vector<const model::Incident*>& all);
+  IncidentSummaries(const interfaces::ViewSource& views,
+                    const std::vector<const model::Incident*>& all);
 
   model::IncidentSummary of(const model::Incident& incident);
   /// nullopt: it has ended, or there is nothing to do.
@@ -41,7 +42,7 @@ class IncidentSummaries {
 
   Cluster& cluster_of(const model::Incident& incident);
 
-  const ViewSource& views_;
+  const interfaces::ViewSource& views_;
   /// By cluster.
   std::map<std::string_view, std::vector<const model::Incident*>> with_failed_requests_;
   std::map<std::string, Cluster, std::less<>> clusters_;

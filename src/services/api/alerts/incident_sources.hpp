@@ -3,8 +3,8 @@
 
 #include "api/alerts/alerting.hpp"
 #include "api/past/objectives.hpp"
-#include "api/view_source.hpp"
 #include "base/clock.hpp"
+#include "interfaces/view_source.hpp"
 #include "store/history/history_store.hpp"
 
 namespace etcdmon::api {
@@ -15,7 +15,7 @@ struct IncidentSources {
   const ObjectiveService& objectives;
   store::HistoryStore& log;
   bool keeps_metrics;  ///< `log` has metrics, and not only events
-  const ViewSource& views;
+  const interfaces::ViewSource& views;
   const Clock& clock;
 };
 

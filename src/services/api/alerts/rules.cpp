@@ -89,7 +89,7 @@ void write_rule(JsonWriter& out, const std::string& cluster, const RuleStatus& s
 }
 
 Task<Response> list_rules(const net::Request& request, const Caller& caller,
-                          const RuleSource& rules, const ViewSource& views) {
+                          const RuleSource& rules, const interfaces::ViewSource& views) {
   std::vector<std::string> clusters;
   if (auto unknown = requested_clusters(request, views, caller, clusters))
     co_return *std::move(unknown);
@@ -106,7 +106,7 @@ Task<Response> list_rules(const net::Request& request, const Caller& caller,
 
 }  // namespace
 
-void add_rules(HttpRouter& router, const RuleSource& rules, const ViewSource& views) {
+void add_rules(HttpRouter& router, const RuleSource& rules, const interfaces::ViewSource& views) {
   router.add({"GET", "/api/v1/rules", Access::optional_cluster(auth::Action::kRead),
               "alert rules with their values, thresholds and state"},
              [&rules, &views](const net::Request& request, const Caller& caller) {

@@ -6,7 +6,7 @@
 
 #include "alert/engine.hpp"
 #include "api/http/http_router.hpp"
-#include "api/view_source.hpp"
+#include "interfaces/view_source.hpp"
 
 namespace etcdmon::api {
 
@@ -21,6 +21,6 @@ class RuleSource {
 /// `?cluster=NAME`; by default the rules of all clusters.
 ///
 /// The references outlive the router.
-void add_rules(HttpRouter& router, const RuleSource& rules, const ViewSource& views);
+void add_rules(HttpRouter& router, const RuleSource& rules, const interfaces::ViewSource& views);
 
 }  // namespace etcdmon::api

@@ -12,7 +12,7 @@ namespace {
 
 using nlohmann::json;
 
-struct Views final : ViewSource {
+struct Views final : interfaces::ViewSource {
   std::vector<std::string> names{"prod", "test", "large"};
   const std::vector<std::string>& clusters() const override { return names; }
   model::ClusterViewPtr view(std::string_view cluster) const override {
@@ -20,7 +20,7 @@ struct Views final : ViewSource {
     view->cluster = cluster;
     return view;
   }
-  MonitorFacts monitor() const override { return {}; }
+  interfaces::MonitorFacts monitor() const override { return {}; }
 };
 
 // "prod" has a built-in rule and a user-defined one. "large" has a quorum of three.

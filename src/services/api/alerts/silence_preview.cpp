@@ -70,7 +70,7 @@ void count(const store::Attempt& attempt, const States& states, SilencePreview& 
 
 }  // namespace
 
-std::vector<model::AlertPtr> firing_alerts_matched(const ViewSource& views,
+std::vector<model::AlertPtr> firing_alerts_matched(const interfaces::ViewSource& views,
                                                    const SilenceList& silences) {
   std::vector lists{views.monitor().alerts};
   for (const auto& view : views.views()) {
@@ -96,7 +96,7 @@ bool mutes_quorum_loss(const alert::Silence& silence, const std::string& cluster
   return promql::all_match(silence.matchers, labels);
 }
 
-Task<Result<SilencePreview>> preview(AlertService& service, const ViewSource& views,
+Task<Result<SilencePreview>> preview(AlertService& service, const interfaces::ViewSource& views,
                                      SilenceList silences, WallTime now) {
   SilencePreview preview;
   for (const auto& alert : firing_alerts_matched(views, silences)) {

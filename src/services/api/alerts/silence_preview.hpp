@@ -8,8 +8,8 @@
 #include "alert/routing/route_preview.hpp"
 #include "alert/routing/silence.hpp"
 #include "api/alerts/alerting.hpp"
-#include "api/view_source.hpp"
 #include "async/task.hpp"
+#include "interfaces/view_source.hpp"
 
 namespace etcdmon::api {
 
@@ -22,7 +22,7 @@ struct SilencePreview {
 };
 
 /// The alerts that fire now, and that one of the silences matches.
-std::vector<model::AlertPtr> firing_alerts_matched(const ViewSource& views,
+std::vector<model::AlertPtr> firing_alerts_matched(const interfaces::ViewSource& views,
                                                    const std::vector<alert::Silence>& silences);
 
 /// Whether the silence would match the alert QuorumLost of this cluster.
@@ -31,7 +31,7 @@ bool mutes_quorum_loss(const alert::Silence& silence, const std::string& cluster
 
 /// What all of them mute together. Reads at most the last 20 000 state changes and deliveries.
 /// Errors: those of AlertService::history() and attempts().
-Task<Result<SilencePreview>> preview(AlertService& service, const ViewSource& views,
+Task<Result<SilencePreview>> preview(AlertService& service, const interfaces::ViewSource& views,
                                      std::vector<alert::Silence> silences, WallTime now);
 
 }  // namespace etcdmon::api

@@ -12,9 +12,9 @@
 #include "api/alerts/alerting.hpp"
 #include "api/alerts/rules.hpp"
 #include "api/http/http_router.hpp"
-#include "api/view_source.hpp"
 #include "async/task.hpp"
 #include "base/clock.hpp"
+#include "interfaces/view_source.hpp"
 
 namespace etcdmon::api {
 
@@ -28,7 +28,7 @@ std::string_view state_of(const alert::Silence& silence, WallTime now);
 /// Lifetime: outlives the router that it was added to; so do the references.
 class Silences {
  public:
-  Silences(AlertService& service, const RuleSource& rules, const ViewSource& views,
+  Silences(AlertService& service, const RuleSource& rules, const interfaces::ViewSource& views,
            const Clock& clock)
       : service_(service), rules_(rules), views_(views), clock_(clock) {}
 
@@ -63,7 +63,7 @@ class Silences {
 
   AlertService& service_;
   const RuleSource& rules_;
-  const ViewSource& views_;
+  const interfaces::ViewSource& views_;
   const Clock& clock_;
 };
 

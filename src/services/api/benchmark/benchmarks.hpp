@@ -6,9 +6,9 @@
 #include <string_view>
 
 #include "api/http/http_router.hpp"
-#include "api/view_source.hpp"
 #include "async/blocking_pool.hpp"
 #include "benchmarks/run.hpp"
+#include "interfaces/view_source.hpp"
 
 namespace etcdmon::api {
 
@@ -21,7 +21,8 @@ class Benchmarks {
  public:
   static constexpr std::string_view kPath = benchmarks::kRunsPath;
 
-  Benchmarks(BenchmarkRunner& runner, ViewSource& views) : runner_(runner), views_(views) {}
+  Benchmarks(BenchmarkRunner& runner, interfaces::ViewSource& views)
+      : runner_(runner), views_(views) {}
 
   void add_to(HttpRouter& router);
 
@@ -39,7 +40,7 @@ class Benchmarks {
                                                         std::string& name) const;
 
   BenchmarkRunner& runner_;
-  ViewSource& views_;
+  interfaces::ViewSource& views_;
   std::optional<async::BlockingPool> comparisons_;  ///< set when the first one is requested
 };
 

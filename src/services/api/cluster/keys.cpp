@@ -157,7 +157,8 @@ bool lists_leases_without_values(const model::ClusterViewPtr& view) {
 }
 
 // Without a quorum, etcd would hold a linearizable read until its deadline.
-Task<Result<wire::RangeResponse>> read_from_etcd(KeySource& keys, const ViewSource& views,
+Task<Result<wire::RangeResponse>> read_from_etcd(KeySource& keys,
+                                                 const interfaces::ViewSource& views,
                                                  std::string cluster, etcd::GetOptions options,
                                                  Deadline deadline) {
   const auto view = views.view(cluster);

@@ -7,11 +7,11 @@
 #include <string_view>
 
 #include "api/http/http_router.hpp"
-#include "api/view_source.hpp"
 #include "async/task.hpp"
 #include "base/clock.hpp"
 #include "base/result.hpp"
 #include "etcd/kv.hpp"
+#include "interfaces/view_source.hpp"
 
 namespace etcdmon::api {
 
@@ -49,7 +49,7 @@ class TrendSource {
 /// Lifetime: outlives the router that it was added to; so do the references.
 class Keys {
  public:
-  Keys(KeySource& keys, const TrendSource& trends, ViewSource& views)
+  Keys(KeySource& keys, const TrendSource& trends, interfaces::ViewSource& views)
       : keys_(keys), trends_(trends), views_(views) {}
 
   void add_to(HttpRouter& router);
@@ -66,7 +66,7 @@ class Keys {
 
   KeySource& keys_;
   const TrendSource& trends_;
-  ViewSource& views_;
+  interfaces::ViewSource& views_;
   std::size_t reading_ = 0;  ///< requests that are running
 };
 

@@ -9,6 +9,7 @@
 
 #include "api/testing/answer.hpp"
 #include "api/testing/trends.hpp"
+#include "base/etcd_error.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::api {
@@ -17,12 +18,12 @@ namespace {
 using nlohmann::json;
 using test::answer_of;
 
-struct OneCluster final : ViewSource {
+struct OneCluster final : interfaces::ViewSource {
   std::vector<std::string> names{"prod"};
   model::ClusterViewPtr published{};
   const std::vector<std::string>& clusters() const override { return names; }
   model::ClusterViewPtr view(std::string_view) const override { return published; }
-  MonitorFacts monitor() const override { return {}; }
+  interfaces::MonitorFacts monitor() const override { return {}; }
 };
 
 // Responds like etcd, from a map.
@@ -234,9 +235,9 @@ TEST_F(KeysTest, RejectsInvalidQueries) {
                             "prefix=a&cursor=x", "prefix=b&cursor=9.YQ"}) {
     EXPECT_EQ(ask(query).status, 400) << query;
   }
-  store_.failure = Error{ErrorCode::kOutOfRange, "required revision has been compacted"};
+  store_.failure = etcd_error(ErrorCode::kOutOfRange, "required revision has been compacted");
   EXPECT_EQ(ask("key=a").status, 410);
-  store_.failure = Error{ErrorCode::kPermissionDenied, "etcdserver: permission denied"};
+  store_.failure = etcd_error(ErrorCode::kPermissionDenied, "etcdserver: permission denied");
   EXPECT_EQ(ask("key=a").status, 403);
   store_.on = false;
   const auto off = ask("key=a");

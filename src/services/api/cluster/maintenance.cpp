@@ -44,7 +44,8 @@ Result<NewMaintenance> read_maintenance(const Request& request, const Caller& ca
 
 // Sets `cluster` to the only one that the caller sees if it is empty.
 std::optional<Response> choose_maintained_cluster(const Request& request, const Caller& caller,
-                                                  const ViewSource& views, std::string& cluster) {
+                                                  const interfaces::ViewSource& views,
+                                                  std::string& cluster) {
   const auto visible = caller.visible(views.clusters());
   if (cluster.empty() && visible.size() == 1) cluster = visible.front();
   const auto known = fmt::format("{}", fmt::join(visible, ", "));

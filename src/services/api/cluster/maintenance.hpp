@@ -9,11 +9,11 @@
 
 #include "api/alerts/alerting.hpp"
 #include "api/http/http_router.hpp"
-#include "api/view_source.hpp"
 #include "async/task.hpp"
 #include "base/clock.hpp"
 #include "base/result.hpp"
 #include "interfaces/maintenance_service.hpp"
+#include "interfaces/view_source.hpp"
 #include "model/maintenance.hpp"
 
 namespace etcdmon::api {
@@ -29,8 +29,8 @@ class MaintenanceEndpoints {
  public:
   static constexpr std::string_view kPath = "/api/v1/maintenance";
 
-  MaintenanceEndpoints(MaintenanceService& service, AlertService& alerts, const ViewSource& views,
-                       const Clock& clock)
+  MaintenanceEndpoints(MaintenanceService& service, AlertService& alerts,
+                       const interfaces::ViewSource& views, const Clock& clock)
       : service_(service), alerts_(alerts), views_(views), clock_(clock) {}
 
   void add_to(HttpRouter& router);
@@ -56,7 +56,7 @@ class MaintenanceEndpoints {
 
   MaintenanceService& service_;
   AlertService& alerts_;
-  const ViewSource& views_;
+  const interfaces::ViewSource& views_;
   const Clock& clock_;
 };
 

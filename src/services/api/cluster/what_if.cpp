@@ -7,7 +7,7 @@ namespace etcdmon::api {
 
 namespace {
 
-net::Response what_if_response(const net::Request& request, const ViewSource& views,
+net::Response what_if_response(const net::Request& request, const interfaces::ViewSource& views,
                                const std::string& cluster) {
   const auto down = list_parameter(request, "down");
   if (!down) return refusal(request, down.error());
@@ -22,7 +22,7 @@ net::Response what_if_response(const net::Request& request, const ViewSource& vi
 
 }  // namespace
 
-void add_what_if(HttpRouter& router, const ViewSource& views) {
+void add_what_if(HttpRouter& router, const interfaces::ViewSource& views) {
   router.add({"GET", "/api/v1/cluster/whatif", Access::cluster(auth::Action::kRead),
               "what would still work if some members were down"},
              [&views](const net::Request& request, const RequestedCluster& cluster) {

@@ -3,11 +3,11 @@
 #pragma once
 
 #include "api/http/http_router.hpp"
-#include "api/view_source.hpp"
+#include "interfaces/view_source.hpp"
 
 namespace etcdmon::api {
 
 /// `views` outlives the router.
-void add_what_if(HttpRouter& router, const ViewSource& views);
+void add_what_if(HttpRouter& router, const interfaces::ViewSource& views);
 
 }  // namespace etcdmon::api

@@ -12,7 +12,7 @@ namespace etcdmon::api {
 
 namespace {
 
-std::string monitors_page(const net::Request& request, const ViewSource& views,
+std::string monitors_page(const net::Request& request, const interfaces::ViewSource& views,
                           const store::Ownership* fleet) {
   const auto now = SystemClock{}.now().wall;
   const auto own = fleet != nullptr ? fleet->row().holder : std::string();
@@ -45,7 +45,8 @@ std::string monitors_page(const net::Request& request, const ViewSource& views,
 
 }  // namespace
 
-void add_monitors(HttpRouter& router, const ViewSource& views, const store::Ownership* fleet) {
+void add_monitors(HttpRouter& router, const interfaces::ViewSource& views,
+                  const store::Ownership* fleet) {
   router.add({"GET", "/api/v1/monitors", Access::any_cluster(auth::Action::kRead),
               "the active monitor and its standbys"},
              [&views, fleet](const net::Request& request) {

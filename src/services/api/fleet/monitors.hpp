@@ -12,6 +12,7 @@ namespace etcdmon::api {
 inline constexpr std::string_view kStandbyHeader = "x-etcd-monitor-standby";
 
 /// `fleet`: null: there is only this monitor. Lifetime: the references outlive the router.
-void add_monitors(HttpRouter& router, const ViewSource& views, const store::Ownership* fleet);
+void add_monitors(HttpRouter& router, const interfaces::ViewSource& views,
+                  const store::Ownership* fleet);
 
 }  // namespace etcdmon::api

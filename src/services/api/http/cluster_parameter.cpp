@@ -22,7 +22,8 @@ std::string_view cluster_of(const net::Request& request, const std::vector<std::
   return names.size() == 1 ? std::string_view(names.front()) : std::string_view();
 }
 
-std::optional<net::Response> choose_cluster(const net::Request& request, const ViewSource& source,
+std::optional<net::Response> choose_cluster(const net::Request& request,
+                                            const interfaces::ViewSource& source,
                                             const Caller& caller, std::string& name) {
   if (source.clusters().empty())
     return net::problem(404, "no cluster is configured: add one to `clusters`");
@@ -48,7 +49,8 @@ std::optional<net::Response> choose_cluster(const net::Request& request, const V
 }
 
 std::optional<net::Response> requested_clusters(const net::Request& request,
-                                                const ViewSource& views, const Caller& caller,
+                                                const interfaces::ViewSource& views,
+                                                const Caller& caller,
                                                 std::vector<std::string>& clusters) {
   if (request.parameter("cluster"))
     return choose_cluster(request, views, caller, clusters.emplace_back());

@@ -16,8 +16,8 @@
 #include "api/access/access.hpp"
 #include "api/http/caller.hpp"
 #include "api/http/cluster_parameter.hpp"
-#include "api/view_source.hpp"
 #include "async/task.hpp"
+#include "interfaces/view_source.hpp"
 #include "net/http_server_message.hpp"
 
 namespace etcdmon::api {
@@ -79,7 +79,7 @@ class HttpRouter {
     PathParameters parameters{};
   };
 
-  explicit HttpRouter(const ViewSource& views) : views_(views) {}
+  explicit HttpRouter(const interfaces::ViewSource& views) : views_(views) {}
 
   /// Serves the route with a function that returns a response, or a task for one. The type of each
   /// parameter selects its argument: the request, the caller, the PathParameters, the
@@ -166,7 +166,7 @@ class HttpRouter {
   static Task<net::Response> with_parameters(const Handler& handler, const net::Request& request,
                                              PathParameters parameters, const Caller& caller);
 
-  const ViewSource& views_;
+  const interfaces::ViewSource& views_;
   std::vector<Route> routes_;
   std::unordered_map<std::string, Path, Hash, std::equal_to<>> exact_;
   std::vector<std::pair<std::string, Path>> patterns_;

@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "api/http/http_router.hpp"
-#include "api/view_source.hpp"
 #include "async/task.hpp"
 #include "base/clock.hpp"
+#include "interfaces/view_source.hpp"
 #include "store/audit.hpp"
 #include "store/history/history_store.hpp"
 
@@ -25,7 +25,7 @@ class Events {
   using ReadAudit =
       std::function<Task<Result<std::vector<store::AuditEntry>>>(store::AuditQuery query)>;
 
-  Events(store::HistoryStore& log, ReadAudit read_audit, const ViewSource& views,
+  Events(store::HistoryStore& log, ReadAudit read_audit, const interfaces::ViewSource& views,
          const Clock& clock)
       : log_(log), read_audit_(std::move(read_audit)), views_(views), clock_(clock) {}
 
@@ -42,7 +42,7 @@ class Events {
 
   store::HistoryStore& log_;
   ReadAudit read_audit_;
-  const ViewSource& views_;
+  const interfaces::ViewSource& views_;
   const Clock& clock_;
 };
 

@@ -28,7 +28,7 @@ struct NoonClock final : Clock {
   Now now() const override { return {SteadyTime(1000s), kLastEvent}; }
 };
 
-struct ProdAndTest final : ViewSource {
+struct ProdAndTest final : interfaces::ViewSource {
   const std::vector<std::string>& clusters() const override { return names; }
   model::ClusterViewPtr view(std::string_view cluster) const override {
     if (cluster != "prod") return nullptr;
@@ -36,7 +36,7 @@ struct ProdAndTest final : ViewSource {
     view->observation.members = {test::facts(test::kSecond, "infra2", 2379)};
     return view;
   }
-  MonitorFacts monitor() const override { return {}; }
+  interfaces::MonitorFacts monitor() const override { return {}; }
 
   std::vector<std::string> names = {"prod", "test", "other"};
 };

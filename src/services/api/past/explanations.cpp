@@ -188,8 +188,8 @@ std::string explanation_page(const std::string& cluster, const model::ClusterVie
 
 }  // namespace
 
-Explanations::Explanations(store::HistoryStore& log, bool keeps_metrics, const ViewSource& views,
-                           const Clock& clock)
+Explanations::Explanations(store::HistoryStore& log, bool keeps_metrics,
+                           const interfaces::ViewSource& views, const Clock& clock)
     : past_(log, keeps_metrics, views, clock),
       views_(views),
       clock_(clock),

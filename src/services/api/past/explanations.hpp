@@ -3,10 +3,10 @@
 
 #include "api/http/http_router.hpp"
 #include "api/past/past_reader.hpp"
-#include "api/view_source.hpp"
 #include "async/blocking_pool.hpp"
 #include "async/task.hpp"
 #include "base/clock.hpp"
+#include "interfaces/view_source.hpp"
 #include "store/history/history_store.hpp"
 
 namespace etcdmon::api {
@@ -19,7 +19,7 @@ namespace etcdmon::api {
 class Explanations {
  public:
   /// Without `keeps_metrics`, `log` has only events.
-  Explanations(store::HistoryStore& log, bool keeps_metrics, const ViewSource& views,
+  Explanations(store::HistoryStore& log, bool keeps_metrics, const interfaces::ViewSource& views,
                const Clock& clock);
 
   void add_to(HttpRouter& router);
@@ -28,7 +28,7 @@ class Explanations {
   Task<net::Response> answer(const net::Request& request, RequestedCluster requested);
 
   PastReader past_;
-  const ViewSource& views_;
+  const interfaces::ViewSource& views_;
   const Clock& clock_;
   async::BlockingPool pool_;
 };

@@ -6,9 +6,9 @@
 #include <string_view>
 
 #include "api/http/http_router.hpp"
-#include "api/view_source.hpp"
 #include "async/task.hpp"
 #include "base/clock.hpp"
+#include "interfaces/view_source.hpp"
 #include "store/history/history_store.hpp"
 
 namespace etcdmon::api {
@@ -23,7 +23,7 @@ namespace etcdmon::api {
 class MetricsHistory {
  public:
   /// `log` is null if no metrics history is kept; the endpoint then responds with 404.
-  MetricsHistory(store::HistoryStore* log, const ViewSource& views, const Clock& clock)
+  MetricsHistory(store::HistoryStore* log, const interfaces::ViewSource& views, const Clock& clock)
       : log_(log), views_(views), clock_(clock) {}
 
   void add_to(HttpRouter& router);
@@ -36,7 +36,7 @@ class MetricsHistory {
   Result<MemberId> member(std::string_view text, std::string_view cluster) const;
 
   store::HistoryStore* log_;
-  const ViewSource& views_;
+  const interfaces::ViewSource& views_;
   const Clock& clock_;
 };
 

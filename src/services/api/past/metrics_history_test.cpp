@@ -23,7 +23,7 @@ struct HistoryClock final : Clock {
   Now now() const override { return {SteadyTime(1000s), kLastRow}; }
 };
 
-struct TwoClusters final : ViewSource {
+struct TwoClusters final : interfaces::ViewSource {
   const std::vector<std::string>& clusters() const override { return names; }
   model::ClusterViewPtr view(std::string_view cluster) const override {
     auto view = std::make_shared<model::ClusterView>();
@@ -32,7 +32,7 @@ struct TwoClusters final : ViewSource {
     view->metrics.windows.rates = 3 * scrape_interval;
     return view;
   }
-  MonitorFacts monitor() const override { return {}; }
+  interfaces::MonitorFacts monitor() const override { return {}; }
 
   std::vector<std::string> names = {"prod", "test"};
   Duration scrape_interval = 10s;

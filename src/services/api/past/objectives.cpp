@@ -9,7 +9,8 @@ namespace etcdmon::api {
 namespace {
 
 net::Response list_objectives(const net::Request& request, const Caller& caller,
-                              const ObjectiveService& service, const ViewSource& views) {
+                              const ObjectiveService& service,
+                              const interfaces::ViewSource& views) {
   std::vector<std::string> clusters;
   if (auto unknown = requested_clusters(request, views, caller, clusters))
     return *std::move(unknown);
@@ -24,7 +25,8 @@ net::Response list_objectives(const net::Request& request, const Caller& caller,
 
 }  // namespace
 
-void add_objectives(HttpRouter& router, const ObjectiveService& service, const ViewSource& views) {
+void add_objectives(HttpRouter& router, const ObjectiveService& service,
+                    const interfaces::ViewSource& views) {
   router.add({"GET", "/api/v1/objectives", Access::optional_cluster(auth::Action::kRead),
               "availability and read latency, with their error budgets"},
              [&service, &views](const net::Request& request, const Caller& caller) {

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "api/http/http_router.hpp"
-#include "api/view_source.hpp"
+#include "interfaces/view_source.hpp"
 #include "model/incident.hpp"
 
 namespace etcdmon::api {
@@ -23,6 +23,7 @@ class ObjectiveService {
 };
 
 /// The references outlive the router.
-void add_objectives(HttpRouter& router, const ObjectiveService& service, const ViewSource& views);
+void add_objectives(HttpRouter& router, const ObjectiveService& service,
+                    const interfaces::ViewSource& views);
 
 }  // namespace etcdmon::api

@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
-#include "api/view_source.hpp"
 #include "async/task.hpp"
 #include "base/clock.hpp"
 #include "insight/explain/explain.hpp"
+#include "interfaces/view_source.hpp"
 #include "store/history/history_store.hpp"
 
 namespace etcdmon::api {
@@ -19,7 +19,7 @@ namespace etcdmon::api {
 class PastReader {
  public:
   /// Without `keeps_metrics`, `log` has only events.
-  PastReader(store::HistoryStore& log, bool keeps_metrics, const ViewSource& views,
+  PastReader(store::HistoryStore& log, bool keeps_metrics, const interfaces::ViewSource& views,
              const Clock& clock)
       : log_(log), keeps_metrics_(keeps_metrics), views_(views), clock_(clock) {}
 
@@ -43,7 +43,7 @@ class PastReader {
 
   store::HistoryStore& log_;
   bool keeps_metrics_;
-  const ViewSource& views_;
+  const interfaces::ViewSource& views_;
   const Clock& clock_;
 };
 

@@ -46,7 +46,7 @@ Result<ReportQuery> read_report_query(const net::Request& request, WallTime now)
 }
 
 Task<net::Response> show_report(const net::Request& request, const Caller& caller,
-                                ReportService& service, const ViewSource& views,
+                                ReportService& service, const interfaces::ViewSource& views,
                                 const Clock& clock) {
   auto query = read_report_query(request, clock.now().wall);
   if (!query) co_return refusal(request, query.error());
@@ -66,7 +66,7 @@ Task<net::Response> show_report(const net::Request& request, const Caller& calle
 
 }  // namespace
 
-void add_report(HttpRouter& router, ReportService& service, const ViewSource& views,
+void add_report(HttpRouter& router, ReportService& service, const interfaces::ViewSource& views,
                 const Clock& clock) {
   router.add({"GET", "/api/v1/report", Access::optional_cluster(auth::Action::kRead),
               "objectives, incidents, noisy rules, capacity and pending work of a period"},

@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "api/http/http_router.hpp"
-#include "api/view_source.hpp"
 #include "async/task.hpp"
 #include "base/clock.hpp"
+#include "interfaces/view_source.hpp"
 
 namespace etcdmon::api {
 
@@ -31,7 +31,7 @@ class ReportService {
 };
 
 /// The references outlive the router.
-void add_report(HttpRouter& router, ReportService& service, const ViewSource& views,
+void add_report(HttpRouter& router, ReportService& service, const interfaces::ViewSource& views,
                 const Clock& clock);
 
 }  // namespace etcdmon::api

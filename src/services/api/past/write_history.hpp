@@ -2,8 +2,8 @@
 #pragma once
 
 #include "api/http/http_router.hpp"
-#include "api/view_source.hpp"
 #include "base/clock.hpp"
+#include "interfaces/view_source.hpp"
 #include "prefixes/writes/write_source.hpp"
 
 namespace etcdmon::api {
@@ -14,7 +14,8 @@ namespace etcdmon::api {
 /// Lifetime: outlives the router that it was added to; so do the references.
 class WriteHistory {
  public:
-  WriteHistory(const prefixes::WriteSource& source, const ViewSource& views, const Clock& clock)
+  WriteHistory(const prefixes::WriteSource& source, const interfaces::ViewSource& views,
+               const Clock& clock)
       : source_(source), views_(views), clock_(clock) {}
 
   void add_to(HttpRouter& router);
@@ -23,7 +24,7 @@ class WriteHistory {
   Task<net::Response> answer(const net::Request& request, const Caller& caller) const;
 
   const prefixes::WriteSource& source_;
-  const ViewSource& views_;
+  const interfaces::ViewSource& views_;
   const Clock& clock_;
 };
 

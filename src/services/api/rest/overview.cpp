@@ -99,8 +99,8 @@ bool is_ready(const ClusterViewPtr& view) {
   return view && (view->assessment.healthy || view->observation.last_health_check_wall);
 }
 
-std::string health_page(const MonitorFacts& monitor, bool ready, std::span<const std::string> names,
-                        std::span<const ClusterViewPtr> views) {
+std::string health_page(const interfaces::MonitorFacts& monitor, bool ready,
+                        std::span<const std::string> names, std::span<const ClusterViewPtr> views) {
   static const ClusterView kNoneYet;
   JsonWriter json;
   json.begin_object();

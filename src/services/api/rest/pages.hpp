@@ -4,8 +4,8 @@
 #include <span>
 #include <string>
 
-#include "api/view_source.hpp"
 #include "base/json_writer.hpp"
+#include "interfaces/view_source.hpp"
 #include "model/cluster_view.hpp"
 
 namespace etcdmon::api::rest {
@@ -45,7 +45,8 @@ std::string clusters_page(std::span<const std::string> names,
 /// The first health check of the cluster has completed.
 bool is_ready(const model::ClusterViewPtr& view);
 /// `ready` concerns all clusters; `names` and `views` are those that the caller may see.
-std::string health_page(const MonitorFacts& monitor, bool ready, std::span<const std::string> names,
+std::string health_page(const interfaces::MonitorFacts& monitor, bool ready,
+                        std::span<const std::string> names,
                         std::span<const model::ClusterViewPtr> views);
 
 }  // namespace etcdmon::api::rest

@@ -58,7 +58,7 @@ distribution::Member member_for_commands(const model::ClusterView& view, std::st
 /// `name` is "QuorumLost.md", as in links, or "QuorumLost". The request may name a `cluster` and a
 /// `member`. A cluster that the caller may not read has no effect on the text.
 net::Response runbook_page(const net::Request& request, std::string_view name, const Caller& caller,
-                           const ViewSource& source) {
+                           const interfaces::ViewSource& source) {
   if (name.ends_with(".md")) name.remove_suffix(3);
   const auto* const page = alert::find_runbook(name);
   if (page == nullptr)
@@ -112,7 +112,7 @@ std::string joined(const std::vector<std::string>& names) {
 
 }  // namespace
 
-RestApi::RestApi(ViewSource& source, RestApiOptions options)
+RestApi::RestApi(interfaces::ViewSource& source, RestApiOptions options)
     : source_(source), options_(std::move(options)), router_(source) {
   static_assert(kRows.size() == kPages);
   boot_ = fmt::format("{:x}", source_.monitor().started_at.time_since_epoch().count());

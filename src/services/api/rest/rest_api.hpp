@@ -14,9 +14,9 @@
 #include "api/metrics/exposition.hpp"
 #include "api/metrics/metrics_body.hpp"
 #include "api/rest/cluster_rows.hpp"
-#include "api/view_source.hpp"
 #include "async/task.hpp"
 #include "base/metrics.hpp"
+#include "interfaces/view_source.hpp"
 #include "net/http_server.hpp"
 
 namespace etcdmon::api {
@@ -35,7 +35,7 @@ struct RestApiOptions {
 /// Lifetime: outlives the server that it answers for.
 class RestApi {
  public:
-  RestApi(ViewSource& source, RestApiOptions options);
+  RestApi(interfaces::ViewSource& source, RestApiOptions options);
   RestApi(const RestApi&) = delete;
   RestApi& operator=(const RestApi&) = delete;
 
@@ -79,7 +79,7 @@ class RestApi {
   net::Response conditional(const net::Request& request, const Page& page) const;
   Pages& pages_of(const std::string& cluster);
 
-  ViewSource& source_;
+  interfaces::ViewSource& source_;
   RestApiOptions options_;
   HttpRouter router_;
   std::string boot_;  ///< start time; distinguishes the versions of this process from earlier ones

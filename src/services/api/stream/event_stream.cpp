@@ -60,8 +60,8 @@ Result<unsigned> types_of(const net::Request& request) {
 
 }  // namespace
 
-EventStream::EventStream(const ViewSource& views, const Clock& clock, metrics::Registry& registry,
-                         Options options)
+EventStream::EventStream(const interfaces::ViewSource& views, const Clock& clock,
+                         metrics::Registry& registry, Options options)
     : views_(views),
       clock_(clock),
       options_(options),

@@ -14,9 +14,9 @@
 #include "api/http/http_router.hpp"
 #include "api/stream/compressed_texts.hpp"
 #include "api/stream/state_messages.hpp"
-#include "api/view_source.hpp"
 #include "async/task.hpp"
 #include "base/metrics.hpp"
+#include "interfaces/view_source.hpp"
 #include "model/event.hpp"
 #include "net/event_sink.hpp"
 
@@ -43,7 +43,7 @@ class EventStream {
  public:
   using Options = EventStreamOptions;
 
-  EventStream(const ViewSource& views, const Clock& clock, metrics::Registry& registry,
+  EventStream(const interfaces::ViewSource& views, const Clock& clock, metrics::Registry& registry,
               Options options = {});
 
   void add_to(HttpRouter& router);
@@ -99,7 +99,7 @@ class EventStream {
   Text next_of_state(Client& client);
   std::string id_of(std::uint64_t id) const;
 
-  const ViewSource& views_;
+  const interfaces::ViewSource& views_;
   const Clock& clock_;
   const Options options_;
   metrics::Counter& dropped_;

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "alert/testing/concluded.hpp"
-#include "api/view_source.hpp"
 #include "interfaces/testing/fake_views.hpp"
+#include "interfaces/view_source.hpp"
 #include "model/cluster_view.hpp"
 #include "model/service.hpp"
 #include "model/testing/states.hpp"
