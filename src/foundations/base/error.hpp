@@ -87,6 +87,9 @@ enum class ErrorReason : std::uint8_t {
   kNoStartTls,         ///< the mail server does not offer it
   kAddressInUse,       ///< by another program
   kFileLocked,         ///< by another process
+  kFileDenied,         ///< this user may not read a file of the configuration
+  kUnknownFlag,        ///< on the command line
+  kSessionExpired,     ///< the lease of a lock that was held
   kUnknownCluster,     ///< no cluster has the given name
   kNeedsCredential,    ///< for the monitor's API; the message says how to get one
   kHistoryUnreadable,  ///< the history of keys in a running cluster

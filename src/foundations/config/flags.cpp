@@ -149,6 +149,7 @@ class CommandLine {
     const auto near = closest(name, names);
     add_issue("--" + name, near.empty() ? "unknown flag"
                                         : fmt::format("unknown flag; did you mean --{}?", near));
+    parsed_.issues.back().reason = ErrorReason::kUnknownFlag;
     // Skip the next word: it is probably the value of the unknown flag.
     if (!has_value && next_ < words_.size() && !looks_like_flag(words_[next_])) ++next_;
   }

@@ -4,6 +4,8 @@
 #include <string>
 #include <vector>
 
+#include "base/error.hpp"
+
 namespace etcdmon::config {
 
 /// Where a value was set. Line 0: the source has no lines, as a flag or an environment variable.
@@ -20,6 +22,7 @@ struct Issue {
   Origin origin;
   std::string path;  ///< "clusters[2].tls.ca_file"; empty for flags and environment
   std::string message;
+  ErrorReason reason = ErrorReason::kNone;
 
   bool operator==(const Issue&) const = default;
 };

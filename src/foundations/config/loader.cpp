@@ -61,7 +61,9 @@ Result<std::string> read_file(const std::string& path) {
   const auto code = error == std::errc::no_such_file_or_directory ? ErrorCode::kNotFound
                     : os::file_status(path)                       ? ErrorCode::kPermissionDenied
                                                                   : ErrorCode::kUnavailable;
-  return fail(code, os::read_failure(path, error));
+  auto failure = fail(code, os::read_failure(path, error));
+  if (error == std::errc::permission_denied) failure.reason = ErrorReason::kFileDenied;
+  return failure;
 }
 
 /// The field that a key sets, and the form of its value.
@@ -239,6 +241,7 @@ void Loader::store_secret_file(const Field& field, void* owner, const Node& valu
   auto text = read_(*name);
   if (!text) {
     add_issue(path, value.line, text.error().message);
+    issues_.back().reason = text.error().reason;
     return;
   }
   files_.push_back(*name);
@@ -333,8 +336,7 @@ void Loader::apply_binding(const Binding& binding, const std::string& value, boo
   if (!resolve(binding, owner, path)) return;
   // A service may be given a copy of a secret whose configured file only root can read.
   const auto is_replaced_file = [&path](const Issue& issue) {
-    const auto denied = std::make_error_code(std::errc::permission_denied).message();
-    return issue.path == path + "_file" && issue.message.find(denied) != std::string::npos;
+    return issue.path == path + "_file" && issue.reason == ErrorReason::kFileDenied;
   };
   if (field.secret && std::erase_if(issues_, is_replaced_file) > 0 && issues_.empty())
     invalid_sections_.clear();

@@ -35,7 +35,8 @@ Outcome load(const Layers& layers) {
     const auto it = layers.files.find(path);
     if (path == "private") {
       return Error{ErrorCode::kPermissionDenied,
-                   std::make_error_code(std::errc::permission_denied).message()};
+                   std::make_error_code(std::errc::permission_denied).message(), Cause::kLocal,
+                   ErrorReason::kFileDenied};
     }
     if (it == layers.files.end()) return Error{ErrorCode::kNotFound, "cannot read " + path};
     return it->second;

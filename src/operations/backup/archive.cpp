@@ -185,9 +185,9 @@ std::optional<Volume> Archive::volume(std::uint64_t database_bytes) const {
 
 void Archive::explain_timeout(Error& error) const {
   const auto trouble = files_->state().trouble;
-  if (error.code == ErrorCode::kDeadlineExceeded && !trouble.empty() &&
-      !error.message.ends_with(trouble))
-    error.message += ": " + trouble;
+  if (error.code != ErrorCode::kDeadlineExceeded || trouble.empty()) return;
+  // lint: allow(message-search): only avoids saying it twice
+  if (!error.message.ends_with(trouble)) error.message += ": " + trouble;
 }
 
 Result<std::vector<Result<BackupRecord>>> Archive::read_records(

@@ -42,6 +42,7 @@ inline constexpr int kEndedBySignal = 128;
 struct Exit {
   ExitCode code = ExitCode::kOk;
   std::string message{};
+  ErrorReason reason = ErrorReason::kNone;
 };
 Exit failed(const Error& error);
 Exit bad_arguments(std::string message);

@@ -145,8 +145,9 @@ int exit_code(Run& run) {
   if (!run.exit.message.empty()) fmt::print(stderr, "Error: {}\n", run.exit.message);
   if (const auto limit = limit_to_raise(run.exit.message); !limit.empty()) Terminal::note(limit);
   // Errors of a login are those of etcdctl, whose flags for it differ from the monitor's.
-  if (const auto fix = connection_fix(run.exit.message);
-      !fix.empty() && run.exit.message.find("TLS") != std::string::npos)
+  // lint: allow(message-search): commands put the error into etcdctl's sentences, which are text
+  const bool is_about_tls = run.exit.message.find("TLS") != std::string::npos;
+  if (const auto fix = connection_fix(run.exit.message); is_about_tls && !fix.empty())
     Terminal::note(fix);
   return static_cast<int>(run.exit.code);
 }
@@ -162,7 +163,7 @@ Exit failed(const Error& error) {
   // etcdctl reports a failed login as a connection error.
   if (const auto message = etcd::login_failure(error))
     return {ExitCode::kBadConnection, std::string(*message)};
-  return {ExitCode::kError, error.message};
+  return {ExitCode::kError, error.message, error.reason};
 }
 
 Exit bad_arguments(std::string message) {

@@ -156,6 +156,7 @@ std::string describe_fault(const std::string& url, const Error& error) {
       return fmt::format("the server at {} is not etcd", url);
     case Cause::kTls: {
       // "the server's certificate (CN=etcd) expired on 2026-12-22T10:52:32Z"
+      // lint: allow(message-search): only shortens the text that is shown
       const auto at = error.message.find(kBeforeReason);
       return fmt::format("TLS fails at {}{}", url,
                          at == std::string::npos

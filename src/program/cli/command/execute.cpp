@@ -96,7 +96,7 @@ std::string describe_wrong_subcommand(const CommandPath& path, const Words& argu
 // The parser only knows the names of the flags, not their values.
 Issues with_suggested_values(Issues issues, const Options& options) {
   for (auto& issue : issues) {
-    if (!issue.message.starts_with("unknown flag")) continue;
+    if (issue.reason != ErrorReason::kUnknownFlag) continue;
     const auto meant = suggest_flag_with_value(options, issue.origin.source.substr(2));
     if (!meant.empty()) issue.message = "unknown flag; " + meant;
   }

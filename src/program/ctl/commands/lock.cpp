@@ -98,7 +98,7 @@ Task<Exit> until_interrupted(Task<Exit> waiting) {
 
 Task<Exit> wait_until_lost(etcd::LeaseSession& lease) {
   co_await lease.lost();
-  co_return Exit{ExitCode::kError, "session expired"};
+  co_return Exit{ExitCode::kError, "session expired", ErrorReason::kSessionExpired};
 }
 
 // Holds the lock until it is interrupted or lost. Closing the context releases it.
@@ -165,7 +165,7 @@ Task<Exit> run_elect(CommandContext& context, const Request& request, Printer& p
   }
   etcd::LockOptions options{.name = arguments[0], .value = arguments[1]};
   auto exit = co_await hold(context, std::move(options), kElectionTtl, {}, printer);
-  if (exit.message == "session expired") exit.message = "elect: session expired";
+  if (exit.reason == ErrorReason::kSessionExpired) exit.message.insert(0, "elect: ");
   co_return exit;
 }
 

@@ -44,8 +44,9 @@ Error without_client_secret(Error error, const Secret& secret) {
   if (secret.empty()) return error;
   const auto mask = fmt::to_string(secret);
   for (const auto& form : {secret.reveal(), net::percent_encoded(secret.reveal())}) {
+    // lint: allow(message-search): searches for the secret, not for a wording
     for (auto at = error.message.find(form); at != std::string::npos;
-         at = error.message.find(form, at + mask.size()))
+         at = error.message.find(form, at + mask.size()))  // lint: allow(message-search): as above
       error.message.replace(at, form.size(), mask);
   }
   return error;

@@ -75,6 +75,7 @@ app::Loaded check_as_service(const doctor::SystemdUnit& unit) {
   if (auto issue = app::empty_file_issue(loaded)) loaded.issues.push_back(*std::move(issue));
   // The user's own credentials exist only while the service is running.
   std::erase_if(loaded.issues, [&unit](const config::Issue& issue) {
+    // lint: allow(message-search): searches for a path, not for a wording
     return unit.pid == 0 && issue.message.find(kCredentials) != std::string::npos;
   });
   return loaded;
