@@ -69,6 +69,9 @@ struct Alert {
   State member_state = State::kDown;
   /// The last cause that was found for its problem; null: none. It is not saved.
   std::shared_ptr<const Diagnosis> cause{};
+  /// For a reader whose last news is an outage: "works again" instead of "still works". Empty:
+  /// `summary` suits all readers. It is not saved.
+  std::string summary_after_outage{};
 };
 /// Shared by all views between two changes of the alert.
 using AlertPtr = std::shared_ptr<const Alert>;

@@ -36,6 +36,7 @@ struct Verdict {
   std::optional<double> threshold{};
   /// The cluster has lost data that a member may still have, and nobody has accepted the loss.
   bool is_data_at_risk = false;
+  std::string summary_after_outage{};  ///< as in Alert
 
   bool operator==(const Verdict&) const = default;
 };

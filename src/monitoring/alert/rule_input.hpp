@@ -66,6 +66,7 @@ struct Finding {
   std::optional<model::Advice> next = {};           ///< replaces the next step of the rule
   std::string culprit = {};  ///< as in model::CauseKey, if the finding itself names one
   std::string figures = {};  ///< the evidence for `culprit`, without a full stop
+  std::string summary_after_outage = {};  ///< as in model::Alert
 };
 Finding to_finding(const model::Verdict& verdict);
 

@@ -123,9 +123,9 @@ struct StepFormat {
   ETCDMON_FIELDS(model::LimitForecast, earliest, expected, latest, member, horizon, based_on);
   ETCDMON_FIELDS(alert::Finding, subject, member, severity, summary, detail, value, threshold,
                  labels, runbook, annotations, since, stays_pending, member_state, next, culprit,
-                 figures);
+                 figures, summary_after_outage);
   ETCDMON_FIELDS(model::Verdict, check, severity, member, subject, summary, detail, since,
-                 monitor_only, value, threshold, is_data_at_risk);
+                 monitor_only, value, threshold, is_data_at_risk, summary_after_outage);
   ETCDMON_FIELDS(alert::Filling, prefix, text, last_writes, last_written, repair, live_bytes);
   ETCDMON_FIELDS(alert::Circumstances, recent_writes, retained_writes, risen_reads, filling,
                  growing, deletion, benchmark_since, backup_since, repair_since, had_slow_disk);
