@@ -32,6 +32,7 @@ class Inventory {
         false;                   ///< one was attempted since the last listing, so retention has run
     std::size_t keep_count = 0;  ///< 0: no limit
     std::set<std::string> deleted{};  ///< by `backup delete`, or for lack of space
+    std::string unread{};             ///< see backup::BackupsPage
   };
 
   /// Text that to_text() has not written gives an empty inventory.

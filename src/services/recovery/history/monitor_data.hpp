@@ -24,6 +24,7 @@ struct StoredFiles {
   /// or it does not run.
   std::optional<Duration> segment_interval{};
   backup::ClusterIdentity cluster{};  ///< as configured, for a backup::Catalogue
+  bool has_unread_records = false;    ///< so `backups` may lack some
 };
 
 /// The settings of the backups that apply to every file with values.
