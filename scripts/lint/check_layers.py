@@ -34,12 +34,13 @@ LIBRARY = re.compile(
 SYSTEM = re.compile(r"\.h$|^csignal$|^boost/(winapi|asio/(posix|windows))/")
 PLATFORM_CONDITION = re.compile(r"^\s*#\s*(el)?if.*\b(_*(WIN\d|MINGW|MSC_|APPLE|MACH_|linux|unix|GLIBC|LIBCPP)|BOOST_\w*(WINDOWS|OS_))")
 
-DECIDES = re.compile(r"^alert/(cause/(diagnosis|measurements)|headline/(ranking|ranked_view|present_problems)|conclusion/\w+|incident/incident_cause|problem/(course|relations))\.hpp$")
+DECIDES = re.compile(r"^alert/(cause/(diagnosis|measurements)|headline/(ranking|ranked_view)|conclusion/\w+|incident/incident_cause|problem/(course|relations|present_problems))\.hpp$")
 JUDGES_PROBLEMS = re.compile(
     r"alert/(cause/explains|headline/problem|incident/join_reason|rules/ended)\.hpp"
     r"|\b(ref_of|can_produce|explains|sustains|is_same_problem|is_same_kind|problem_of|refutes_end|doubt_about_end)\("
     r"|\bAssessment\b|\bevidence [=!]="
 )
+TIMES_OF_ALERTS = re.compile(r"\b(pending_since|cleared_at|returned_at)\b|alert/problem/present_problems\.hpp")
 
 GTEST_REGEX = re.compile(r"\b(Contains|Matches)Regex\b")
 
@@ -103,6 +104,13 @@ def check_records(path: Path, number: int, line: str) -> List[Finding]:
     return [Finding(path, number, "records", f"{found.group(0)} is for the ProblemBook: read the ProblemRecord")] if found else []
 
 
+def check_incidents(path: Path, number: int, line: str) -> List[Finding]:
+    """Incidents group problems, and must not decide again when one begins or ends."""
+    is_source = path.parts[-3:-1] == ("alert", "incident") and not path.name.endswith("_test.cpp")
+    found = TIMES_OF_ALERTS.search(line.split("//")[0]) if is_source else None
+    return [Finding(path, number, "records", f"{found.group(0)} is for the ProblemBook: read the Course")] if found else []
+
+
 def check_file(root: Path, path: Path, layers: Dict[str, LayerLine]) -> List[Finding]:
     findings = []
     parts = path.relative_to(root).parts
@@ -114,6 +122,7 @@ def check_file(root: Path, path: Path, layers: Dict[str, LayerLine]) -> List[Fin
     for number, line in enumerate(path.read_text(encoding="utf-8").splitlines(), 1):
         if reads_records(module, path.relative_to(root)):
             findings += check_records(path, number, line)
+        findings += check_incidents(path, number, line)
         match = INCLUDE.match(line)
         if not match:
             continue

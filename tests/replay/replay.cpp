@@ -30,7 +30,7 @@ std::string_view ReplayedMonitor::start(const app::RecordedStep& step) {
   // What the monitor reads from state.db.
   if (before.incidents && !before.engine.state().empty()) {
     alert::RestoredAlerts restored{.alerts = before.engine.state()};
-    restored.incidents.restore(before.incidents->open_incidents(), restored.alerts, now);
+    restored.continue_incidents(before.incidents->open_incidents(), now);
     state().restore_alerts(std::move(restored), now);
   }
   if (const auto& causes = before.causes.current()) state().causes.restore(*causes, now);

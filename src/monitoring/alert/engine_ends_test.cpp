@@ -8,6 +8,7 @@
 #include "alert/incident/incident_book.hpp"
 #include "alert/routing/incident_list.hpp"
 #include "alert/testing/concluded.hpp"
+#include "alert/testing/followed_incidents.hpp"
 #include "alert/testing/scene.hpp"
 #include "model/testing/states.hpp"
 
@@ -38,7 +39,7 @@ struct Watched {
   const Rule* rule;
   Scene scene = Scene::of(3);
   Engine engine{"prod", {{rule, rule->tuning}}};
-  IncidentBook book;
+  FollowedIncidents book;
   IncidentList incidents;
   std::optional<model::Alert> resolved;
 };

@@ -1,6 +1,9 @@
 // alert/restored_alerts.hpp: what the evaluation continues with after a restart.
 #pragma once
 
+#include <utility>
+#include <vector>
+
 #include "alert/engine_state.hpp"
 #include "alert/incident/incident_book.hpp"
 #include "alert/problem/problem_book.hpp"
@@ -11,6 +14,12 @@ struct RestoredAlerts {
   EngineState alerts{};
   IncidentBook incidents{};
   ProblemBook problems{};
+
+  /// Call it once `alerts` is complete. Sets Alert::incident of all that fire.
+  void continue_incidents(std::vector<IncidentRecord> open, Now now) {
+    const auto joined = incidents.restore(std::move(open), problems.resume(alerts, now), now);
+    for (const auto& [id, incident] : joined) alerts.at(id).alert.incident = incident;
+  }
 };
 
 }  // namespace etcdmon::alert

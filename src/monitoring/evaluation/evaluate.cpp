@@ -93,7 +93,8 @@ void join_incidents(State& state, const ClusterView& view,
     incidents.note_outage(view.cluster, {*since, now.wall});
   for (const auto& leases : expired_leases)
     incidents.add_expired_leases(view.cluster, leases.count, leases.since);
-  state.engine.set_incidents(incidents.step(events.alerts, state.engine.state(), now));
+  const auto courses = state.problems.follow(events.alerts, state.engine.state(), now);
+  state.engine.set_incidents(incidents.step(courses, events.alerts, now));
 }
 
 void explain_incidents(State& state, Events& events) {
@@ -124,16 +125,15 @@ void share_step(bool has_problem, model::Lead& lead, ClusterView& view) {
 void record_problems(State& state, const alert::RuleInput& evidence, ClusterView& view,
                      Events& events) {
   events.problems = state.problems.note(view);
-  view.problems = state.problems.current();
   if (!state.incidents) return;
-  events.records = state.book.step(
+  events.records = state.problems.step(
       {events.alerts, state.engine.state(), *state.incidents, &view, &evidence, events.cluster},
       view.observation.at);
 }
 
 void conclude_view(State& state, model::Diagnosis diagnosis, const alert::RuleInput& evidence,
                    ClusterView& view) {
-  auto ranked = alert::rank_view(view, std::move(diagnosis));
+  auto ranked = alert::rank_view(view, state.problems.reported(), std::move(diagnosis));
   auto lead = alert::choose_lead(view, ranked, state.engine, evidence);
   if (lead && view.maintenance) share_step(static_cast<bool>(ranked.named), *lead, view);
   view.conclusion =
@@ -204,10 +204,10 @@ Evaluation evaluate(State state, Input input, const alert::Thresholds& threshold
   output.events.open_causes = state.causes.take_unsaved(now.steady);
   explain_incidents(state, output.events);
   view.maintenance = follow_maintenance(view, input, state);
+  if (reports.is_health_unproven) model::doubt_health(reports.without_latency, view.assessment);
   record_problems(state, evidence, view, output.events);
 
   // What to say first, and what to do next.
-  if (reports.is_health_unproven) model::doubt_health(reports.without_latency, view.assessment);
   conclude_view(state, std::move(diagnosis), evidence, view);
 
   output.is_published = can_publish(state, view);
@@ -218,12 +218,16 @@ Evaluation evaluate(State state, Input input, const alert::Thresholds& threshold
 
 Events end_all(State& state, Now now) {
   Events events{.alerts = state.engine.end_all(now)};
-  if (state.incidents) state.incidents->step(events.alerts, state.engine.state(), now);
+  if (state.incidents) {
+    const auto courses = state.problems.follow(events.alerts, state.engine.state(), now);
+    state.incidents->step(courses, events.alerts, now);
+  }
   state.causes.end_all(state.published->cluster, events.cluster);
   events.open_causes = state.causes.take_unsaved(now.steady);
   explain_incidents(state, events);
   if (state.incidents)
-    events.records = state.book.step({events.alerts, state.engine.state(), *state.incidents}, now);
+    events.records =
+        state.problems.step({events.alerts, state.engine.state(), *state.incidents}, now);
   return events;
 }
 

@@ -62,7 +62,7 @@ class RememberedProblems : public testing::Test {
       record.alert.evidence = model::Evidence::kAssumed;
       if (gap >= 5s && record.alert.firing_since) record.unobserved_since = stopped_at;
     }
-    restored.incidents.restore(std::move(open), restored.alerts, now());
+    restored.continue_incidents(std::move(open), now());
     state_ = State("shop");
     state_.started = now().steady;
     state_.restore_alerts(std::move(restored), now());

@@ -34,7 +34,7 @@ void State::restore_alerts(alert::RestoredAlerts restored, Now now) {
     collect::restore_reported(*judged, record.alert, now);
   engine.restore(std::move(restored.alerts), now.steady + kRestorePatience);
   incidents = std::move(restored.incidents);
-  book = std::move(restored.problems);
+  problems = std::move(restored.problems);
 }
 
 void State::restore_problems(alert::SavedProblems saved, std::optional<WallTime> watched_until,
@@ -52,7 +52,6 @@ void State::continue_from(State predecessor, bool is_same_cluster, Now now) {
   if (is_same_cluster) judged = std::move(predecessor.judged);
   causes = std::move(predecessor.causes);
   problems = std::move(predecessor.problems);
-  book = std::move(predecessor.book);
   had_slow_disk = predecessor.had_slow_disk;
   published = std::move(predecessor.published);
 }

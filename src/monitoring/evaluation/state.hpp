@@ -10,7 +10,6 @@
 
 #include "alert/cause/cause_recorder.hpp"
 #include "alert/engine.hpp"
-#include "alert/headline/problem_recorder.hpp"
 #include "alert/live_source.hpp"
 #include "alert/metric_limits.hpp"
 #include "alert/restored_alerts.hpp"
@@ -33,7 +32,7 @@ struct State {
   /// After a restart of the monitor, which saved these alerts. For some time, those that are not
   /// found do not resolve.
   void restore_alerts(alert::RestoredAlerts restored, Now now);
-  /// After restore_alerts(), also if there are none. See alert::ProblemRecorder::restore().
+  /// After restore_alerts(), also if there are none. See alert::ProblemBook::restore().
   void restore_problems(alert::SavedProblems saved, std::optional<WallTime> watched_until, Now now);
   /// After the connections were replaced, so that no notification is repeated and no `for` starts
   /// again. `is_same_cluster`: false if the members must be found anew.
@@ -45,8 +44,7 @@ struct State {
   std::vector<alert::MetricLimit> limits;                  ///< of the engine's rules
   alert::LiveSource series;  ///< has the places of the series that users' rules select
   alert::CauseRecorder causes;
-  alert::ProblemRecorder problems;
-  alert::ProblemBook book;
+  alert::ProblemBook problems;
   /// nullopt: none are kept, as in a single check.
   std::optional<alert::IncidentBook> incidents{std::in_place};
   bool had_slow_disk = false;  ///< as in alert::Circumstances

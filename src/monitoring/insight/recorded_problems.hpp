@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "alert/headline/problem_recorder.hpp"
+#include "alert/problem/occurrences.hpp"
 #include "model/cluster_view.hpp"
 #include "store/history/events.hpp"
 
@@ -15,7 +15,7 @@ namespace etcdmon::insight {
 
 /// The type of the event that has the whole record of a problem.
 inline constexpr std::string_view kProblemEnded = "problem_ended";
-/// `record` is a result of alert::ProblemRecorder::note().
+/// `record` is a result of alert::ProblemBook::note().
 store::EventLogEntry to_log_entry(const alert::Problem& record, const std::string& cluster);
 
 /// The type of the event that has a blind spot. It is dated when the blind spot ended.

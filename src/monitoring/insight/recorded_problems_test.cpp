@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "alert/headline/problem_recorder.hpp"
+#include "alert/problem/problem_book.hpp"
 #include "alert/testing/cluster_state.hpp"
 
 namespace etcdmon::insight {
@@ -96,11 +96,10 @@ TEST(RecordedProblems, DoNotShowLaterFiguresForAnEarlierTime) {
 }
 
 // Returns the events.
-std::vector<EventLogEntry> record_once(model::ClusterView& view, alert::ProblemRecorder& recorder) {
+std::vector<EventLogEntry> record_once(model::ClusterView& view, alert::ProblemBook& book) {
   std::vector<EventLogEntry> events;
-  for (const auto& record : recorder.note(view))
+  for (const auto& record : book.note(view))
     events.push_back(insight::to_log_entry(record, "prod"));
-  view.problems = recorder.current();
   return events;
 }
 
@@ -157,7 +156,7 @@ TEST(RecordedProblems, AreSeveralIfOneAlertSpansSeveralFaults) {
       {"a proposed repair", "RepairProposed", {{60, true}}, ""}};
   for (const auto& row : table) {
     alert::ClusterState cluster;
-    alert::ProblemRecorder recorder;
+    alert::ProblemBook book;
     auto alert = cluster.alert_of(row.rule, Severity::kWarning, "m1", 1h);
     if (alert.rule == "CrashLoop")
       cluster.finds(model::Check::kCrashLoop, Severity::kWarning, "m1");
@@ -171,10 +170,10 @@ TEST(RecordedProblems, AreSeveralIfOneAlertSpansSeveralFaults) {
         alert.cleared_at =
             phase->is_true ? std::nullopt : std::optional(alert.cleared_at.value_or(now));
         alert.cause = std::make_shared<const model::Diagnosis>(phase->cause);
-        if (phase->monitor_restarts) recorder = {};
+        if (phase->monitor_restarts) book = {};
       }
       cluster.view.alerts = std::vector{std::make_shared<const model::Alert>(alert)};
-      std::ranges::move(record_once(cluster.view, recorder), std::back_inserter(events));
+      std::ranges::move(record_once(cluster.view, book), std::back_inserter(events));
     }
     EXPECT_EQ(spans_of(recorded_problems(events, &cluster.view)), row.problems) << row.name;
   }
@@ -185,8 +184,8 @@ TEST(RecordedProblems, HaveAnAlertWithoutAWaitOnlyOnce) {
   auto slow = cluster.alert_of("HighLatency", Severity::kWarning, "m1", 10min);
   slow.pending_since += 400us;
   cluster.view.alerts = std::vector{std::make_shared<const model::Alert>(slow)};
-  alert::ProblemRecorder recorder;
-  auto events = record_once(cluster.view, recorder);
+  alert::ProblemBook book;
+  auto events = record_once(cluster.view, book);
   events.push_back(logged(3'000, "alert_firing", "HighLatency"));
   EXPECT_EQ(spans_of(recorded_problems(events, &cluster.view)), " HighLatency 3000-");
 }
@@ -198,8 +197,8 @@ TEST(RecordedProblems, TakeFromTheViewWhatIsNotLoggedYet) {
   slow.cleared_at = kLogBegins + 3'400s;
   cluster.view.alerts = std::vector{std::make_shared<const model::Alert>(slow)};
   cluster.finds(model::Check::kMemberUnreachable, Severity::kWarning, "infra3", 20s);
-  alert::ProblemRecorder recorder;
-  auto events = record_once(cluster.view, recorder);
+  alert::ProblemBook book;
+  auto events = record_once(cluster.view, book);
   events.push_back(logged(3'060, "alert_firing", "HighLatency"));
   events.push_back(logged(3'580, "member_down", "infra3"));
   EXPECT_EQ(spans_of(recorded_problems(events, &cluster.view)),

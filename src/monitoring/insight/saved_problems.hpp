@@ -5,7 +5,7 @@
 #include <map>
 #include <string>
 
-#include "alert/headline/problem_recorder.hpp"
+#include "alert/problem/occurrences.hpp"
 #include "store/state_store.hpp"
 
 namespace etcdmon::insight {

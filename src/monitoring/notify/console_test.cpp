@@ -45,7 +45,7 @@ struct Terminal {
       state[event.alert.id].alert = event.alert;
       if (event.what == What::kResolved) state.erase(event.alert.id);
     }
-    (void)assign_incidents(book, events, state, now);
+    (void)assign_incidents(book, problems, events, state, now);
     console.print(events, problems.step({events, state, book}, now), now);
     return read();
   }

@@ -5,6 +5,7 @@
 #include "alert/cause/testing/timed_scene.hpp"
 #include "alert/headline/headline.hpp"
 #include "alert/incident/incident_book.hpp"
+#include "alert/testing/followed_incidents.hpp"
 #include "model/texts.hpp"
 
 namespace etcdmon::alert {
@@ -88,7 +89,7 @@ TEST(AlertTitle, MayNameAnyOfTheMembersThatAreBlamed) {
 }
 
 TEST(AlertTitle, OfAnIncidentFollowsACauseThatIsFoundLater) {
-  IncidentBook book;
+  FollowedIncidents book;
   const auto title_with = [&book](double sync_of_first) {
     auto scene = scene_of({{.read = 50, .sync = sync_of_first}, {}, {.read = 300}});
     book.update(scene.fires("HighLatency", 2min).value_or(model::Alert{}), scene.now);

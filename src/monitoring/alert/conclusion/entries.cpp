@@ -9,9 +9,9 @@
 
 #include <fmt/format.h>
 
-#include "alert/headline/present_problems.hpp"
-#include "alert/headline/problem_recorder.hpp"
 #include "alert/maintenance/expected_alerts.hpp"
+#include "alert/problem/occurrences.hpp"
+#include "alert/problem/present_problems.hpp"
 
 namespace etcdmon::alert {
 

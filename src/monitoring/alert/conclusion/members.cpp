@@ -7,8 +7,8 @@
 #include <string_view>
 #include <utility>
 
-#include "alert/headline/present_problems.hpp"
 #include "alert/maintenance/expected_alerts.hpp"
+#include "alert/problem/present_problems.hpp"
 #include "model/periods.hpp"
 
 namespace etcdmon::alert {

@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "alert/problem/present_problems.hpp"
 #include "alert/testing/cluster_state.hpp"
 #include "alert/testing/concluded.hpp"
 
@@ -93,7 +94,9 @@ TEST(AlertRanks, AreComputedAgainOnlyAfterAChange) {
   auto cluster = cluster_with_incidents();
   const auto before = concluded(cluster.view);
   const auto ranks_now = [&] {
-    return conclude(cluster.view, rank_view(cluster.view, {}), {}, {}, &before).alert_ranks;
+    return conclude(cluster.view, rank_view(cluster.view, reported_problems(cluster.view), {}), {},
+                    {}, &before)
+        .alert_ranks;
   };
   EXPECT_EQ(&*ranks_now(), &*before.conclusion.alert_ranks);
   // The problem ends, but its alert stays the same.

@@ -4,8 +4,8 @@
 #include <chrono>
 #include <optional>
 
-#include "alert/headline/present_problems.hpp"
 #include "alert/headline/ranking.hpp"
+#include "alert/problem/present_problems.hpp"
 #include "alert/rule.hpp"
 
 namespace etcdmon::alert {
@@ -44,30 +44,29 @@ bool stops_writes(std::string_view rule) {
          kind_of(rule, {}) == HeadlineKind::kCorruptAlarm;
 }
 
-void add_effect(const model::Alert& alert, model::IncidentEffect& effect) {
-  const auto problem = problem_of(alert, nullptr);
+void add_effect(const Problem& problem, model::IncidentEffect& effect) {
   effect.level = std::max(effect.level, level_of(problem));
-  const auto before = problem_of(effect.rule, effect.subject, alert.severity, effect.since);
+  const auto before = problem_of(effect.rule, effect.subject, problem.severity, effect.since);
   if (!effect.rule.empty() && !is_worse_kind(problem, before)) {
-    if (effect.rule == alert.rule) continue_effect(alert.pending_since, effect);
+    if (effect.rule == problem.rule) continue_effect(*problem.since, effect);
     return;
   }
-  effect.rule = alert.rule;
+  effect.rule = problem.rule;
   effect.until.reset();
   // The member that is down is why the cluster is at risk.
   if (problem.kind == HeadlineKind::kOneMoreFailure && before.kind == HeadlineKind::kMemberDown)
     return;
-  effect.subject = alert.subject;
-  effect.threshold = alert.threshold;
-  effect.since = alert.pending_since;
-  effect.is_start_unobserved = alert.is_start_unobserved;
+  effect.subject = problem.subject;
+  effect.threshold = problem.limit;
+  effect.since = *problem.since;
+  effect.is_start_unobserved = problem.is_start_unobserved;
   effect.paused = {};
-  effect.member_state = alert.member_state;
+  effect.member_state = problem.member_state;
 }
 
-void end_effect(std::string_view rule, WallTime cleared_at, model::IncidentEffect& effect) {
+void end_effect(std::string_view rule, WallTime until, model::IncidentEffect& effect) {
   // Alerts of one rule need not resolve in the order in which their problems ended.
-  if (effect.rule == rule) effect.until = std::max(effect.until.value_or(effect.since), cleared_at);
+  if (effect.rule == rule) effect.until = std::max(effect.until.value_or(effect.since), until);
 }
 
 }  // namespace etcdmon::alert

@@ -12,6 +12,8 @@
 
 namespace etcdmon::alert {
 
+struct Problem;  // alert/headline/problem.hpp
+
 /// The headline of an alert in any state. `cluster` is nullptr if its view is not known.
 model::Headline headline_of(const model::Alert& alert, const model::ClusterView* cluster);
 
@@ -22,9 +24,9 @@ model::Impact impact_of(std::string_view rule, std::string_view subject);
 /// Whether the cluster accepts no writes while the problem of this rule lasts.
 bool stops_writes(std::string_view rule);
 
-/// Adds an alert that fires to what its incident means for applications.
-void add_effect(const model::Alert& alert, model::IncidentEffect& effect);
-/// An alert of this rule has been resolved. `cleared_at`: when its problem ended.
-void end_effect(std::string_view rule, WallTime cleared_at, model::IncidentEffect& effect);
+/// Adds the problem of an alert that fires to what its incident means for applications.
+void add_effect(const Problem& problem, model::IncidentEffect& effect);
+/// An alert of this rule has been resolved. `until`: when its problem ended.
+void end_effect(std::string_view rule, WallTime until, model::IncidentEffect& effect);
 
 }  // namespace etcdmon::alert

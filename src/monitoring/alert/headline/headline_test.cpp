@@ -10,7 +10,7 @@
 
 #include "alert/engine.hpp"
 #include "alert/headline/names.hpp"
-#include "alert/headline/present_problems.hpp"
+#include "alert/problem/present_problems.hpp"
 #include "alert/testing/cluster_state.hpp"
 #include "alert/testing/concluded.hpp"
 #include "model/testing/states.hpp"

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "alert/conclusion/incidents.hpp"
-#include "alert/headline/present_problems.hpp"
+#include "alert/problem/present_problems.hpp"
 
 namespace etcdmon::alert {
 

@@ -9,7 +9,7 @@
 
 #include "alert/conclusion/incidents.hpp"
 #include "alert/headline/headline.hpp"
-#include "alert/headline/present_problems.hpp"
+#include "alert/problem/present_problems.hpp"
 #include "alert/testing/cluster_state.hpp"
 #include "alert/testing/concluded.hpp"
 
@@ -62,7 +62,8 @@ TEST(IncidentHeadline, SaysAfterTheEndWhatApplicationsNoticed) {
     const ClusterState cluster;
     model::Incident incident{.started_at = cluster.scene.now.wall};
     for (const auto& [rule, subject] : alerts)
-      add_effect(cluster.alert_of(rule, Severity::kWarning, subject, 10min), incident.effect);
+      add_effect(problem_of(cluster.alert_of(rule, Severity::kWarning, subject, 10min), nullptr),
+                 incident.effect);
     EXPECT_EQ(incident.effect.until, std::nullopt);
     for (const auto& [rule, subject] : alerts)
       end_effect(rule, cluster.scene.now.wall - 10min + lasted, incident.effect);
@@ -99,7 +100,7 @@ TEST(Headline, SlowRequestsDoNotHideFailedOnes) {
     for (const auto* rule : {first, second}) {
       const auto alert = cluster.alert_of(rule, Severity::kWarning, "a");
       firing.push_back(problem_of(alert, nullptr));
-      add_effect(alert, incident.effect);
+      add_effect(problem_of(alert, nullptr), incident.effect);
     }
     EXPECT_EQ(incident.effect.rule, shown);
     EXPECT_EQ(summary_of_open(incident, firing, {}).headline.text,
@@ -112,8 +113,9 @@ TEST(IncidentHeadline, AnOutageEndsWithTheLastOfItsProblems) {
   const auto now = cluster.scene.now.wall;
   model::Incident incident{.ended_at = now};
   for (const auto* member : {"infra1", "infra2"})
-    add_effect(cluster.alert_of("AlarmNospace", Severity::kCritical, member, 9min),
-               incident.effect);
+    add_effect(
+        problem_of(cluster.alert_of("AlarmNospace", Severity::kCritical, member, 9min), nullptr),
+        incident.effect);
   for (const auto ago : {2min, 5min}) end_effect("AlarmNospace", now - ago, incident.effect);
   EXPECT_EQ(summary_of(incident).headline.impact, "Applications could not write for 7 min.");
 }
@@ -123,8 +125,9 @@ TEST(IncidentHeadline, DoesNotCountTheTimeBetweenTwoOutages) {
   const auto now = cluster.scene.now.wall;
   model::Incident incident{.ended_at = now};
   for (const auto began : {9min, 3min}) {
-    add_effect(cluster.alert_of("AlarmNospace", Severity::kCritical, "infra1", began),
-               incident.effect);
+    add_effect(
+        problem_of(cluster.alert_of("AlarmNospace", Severity::kCritical, "infra1", began), nullptr),
+        incident.effect);
     end_effect("AlarmNospace", now - began + 90s, incident.effect);
   }
   const auto ended = summary_of(incident).headline;

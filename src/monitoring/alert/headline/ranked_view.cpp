@@ -7,8 +7,8 @@
 
 #include <fmt/format.h>
 
-#include "alert/headline/present_problems.hpp"
 #include "alert/maintenance/texts.hpp"
+#include "alert/problem/present_problems.hpp"
 #include "model/peer_finding.hpp"
 #include "model/service.hpp"
 #include "model/texts.hpp"
@@ -169,8 +169,9 @@ Headline describe_first(const Problems& problems) {
   return out;
 }
 
-RankedView rank_view(const ClusterView& cluster, model::Diagnosis diagnosis) {
-  auto problems = problems_of(cluster, diagnosis);
+RankedView rank_view(const ClusterView& cluster, std::vector<Problem> reported,
+                     model::Diagnosis diagnosis) {
+  auto problems = problems_of(cluster, std::move(reported), diagnosis);
   RankedView ranked{.diagnosis = std::move(diagnosis), .problems = std::move(problems)};
   if (auto other = headline_without_problem(cluster, ranked.problems)) {
     ranked.headline = *std::move(other);

@@ -17,7 +17,9 @@ struct RankedView {
 };
 
 /// `diagnosis`: what diagnose() finds in the view.
-RankedView rank_view(const model::ClusterView& cluster, model::Diagnosis diagnosis);
+/// `reported`: ProblemBook::reported().
+RankedView rank_view(const model::ClusterView& cluster, std::vector<Problem> reported,
+                     model::Diagnosis diagnosis);
 
 /// The first problem decides the texts, and all present ones the level and the tone.
 /// Precondition: there is a problem, present or ended.

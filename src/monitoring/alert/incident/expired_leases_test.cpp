@@ -4,6 +4,7 @@
 #include "alert/headline/incident_summary.hpp"
 #include "alert/incident/incident_book.hpp"
 #include "alert/testing/concluded.hpp"
+#include "alert/testing/followed_incidents.hpp"
 
 namespace etcdmon::alert {
 namespace {
@@ -31,7 +32,7 @@ TEST(ExpiredLeases, CountForTheStallBeforeThem) {
     alert.rule = row.rule;
     alert.state = model::AlertState::kFiring;
     alert.pending_since = began.wall;
-    IncidentBook book;
+    FollowedIncidents book;
     book.put(alert, began);
     book.resolve(alert, ended);
     book.add_expired_leases(row.cluster, 30, ended.wall + row.after_end);

@@ -12,6 +12,7 @@
 #include "alert/routing/incident_list.hpp"
 #include "alert/rule.hpp"
 #include "alert/testing/concluded.hpp"
+#include "alert/testing/followed_incidents.hpp"
 #include "alert/testing/scene.hpp"
 
 namespace etcdmon::alert {
@@ -45,7 +46,7 @@ struct BookCase {
   friend std::ostream& operator<<(std::ostream& os, const BookCase& c) { return os << c.name; }
 };
 
-void play(IncidentBook& book, std::string step, Now now) {
+void play(FollowedIncidents& book, std::string step, Now now) {
   const bool resolves = step.starts_with('-');
   if (resolves) step.erase(0, 1);
   const bool critical = step.ends_with('!');
@@ -71,7 +72,7 @@ void play(IncidentBook& book, std::string step, Now now) {
 class Incidents : public testing::TestWithParam<BookCase> {};
 
 TEST_P(Incidents, JoinAlertsWithOneCause) {
-  IncidentBook book;
+  FollowedIncidents book;
   IncidentList list;
   Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
   std::istringstream steps(GetParam().steps);
@@ -202,7 +203,7 @@ INSTANTIATE_TEST_SUITE_P(
     testing::PrintToStringParamName());
 
 TEST(IncidentBook, KeepsTheKeyWhenTheCauseChanges) {
-  IncidentBook book;
+  FollowedIncidents book;
   const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
   const auto first = alert_of("shop", "HighLatency", "", Severity::kWarning);
   const auto cause = alert_of("shop", "etcdHighFsyncDurations", "a", Severity::kCritical);
@@ -218,7 +219,7 @@ TEST(IncidentBook, KeepsTheKeyWhenTheCauseChanges) {
 }
 
 TEST(IncidentBook, TwoOpenIncidentsNeverShareAKey) {
-  IncidentBook book;
+  FollowedIncidents book;
   Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
   for (const auto* const step : {"MemberUnreachable/a", "QuorumLost!", "LeaderChanges",
                                  "-QuorumLost", "-MemberUnreachable/a"})
@@ -232,7 +233,7 @@ TEST(IncidentBook, TwoOpenIncidentsNeverShareAKey) {
 }
 
 TEST(IncidentBook, WhatBeganBeforeTheCauseIsNoConsequence) {
-  IncidentBook book;
+  FollowedIncidents book;
   const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
   auto dead = alert_of("shop", "MemberUnreachable", "a", Severity::kWarning);
   dead.pending_since = now.wall;
@@ -246,7 +247,7 @@ TEST(IncidentBook, WhatBeganBeforeTheCauseIsNoConsequence) {
 }
 
 TEST(IncidentBook, CertificatesThatExpireLaterAreNews) {
-  IncidentBook book;
+  FollowedIncidents book;
   const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
   const auto expire = [&](const std::string& member, Duration after) {
     auto alert = alert_of("shop", "CertificateExpired", member, Severity::kCritical);
@@ -259,7 +260,7 @@ TEST(IncidentBook, CertificatesThatExpireLaterAreNews) {
 }
 
 TEST(IncidentBook, AHiddenAlertExplainsNoNewOne) {
-  IncidentBook book;
+  FollowedIncidents book;
   const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
   auto dead = alert_of("shop", "etcdHighFsyncDurations", "a", Severity::kCritical);
   dead.evidence = model::Evidence::kHidden;
@@ -269,7 +270,7 @@ TEST(IncidentBook, AHiddenAlertExplainsNoNewOne) {
 }
 
 TEST(IncidentBook, KeepsTheTitleWhileItsCauseIsHidden) {
-  IncidentBook book;
+  FollowedIncidents book;
   const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
   auto full = alert_of("shop", "QuotaSteps", "a", Severity::kCritical);
   full.summary = "The database of shop is 92 % full.";
@@ -294,7 +295,7 @@ TEST(IncidentBook, HasTheTitleOfItsLastBadNews) {
       {"QuorumLost", Severity::kCritical, "3 members run.", "No member works."},
       {"QuorumLost", Severity::kCritical, "3 members run.", "No member works.", true},
   };
-  IncidentBook book;
+  FollowedIncidents book;
   const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
   IncidentRecord saved;
   for (const auto& step : steps) {
@@ -319,7 +320,7 @@ TEST(IncidentBook, HasTheDurationOfTheResolvedAlert) {
     ActiveRule rule{find_rule("AlarmNospace"), find_rule("AlarmNospace")->tuning};
     rule.tuning.keep = row.keep;
     Engine engine("prod", {rule});
-    IncidentBook book;
+    FollowedIncidents book;
     auto scene = Scene::of(3);
     scene.verdict(model::Check::kAlarmNospace, Severity::kCritical);
     model::Alert last;
@@ -338,7 +339,7 @@ TEST(IncidentBook, HasTheDurationOfTheResolvedAlert) {
 }
 
 TEST(IncidentBook, AnOutageKeepsItsHeadlineWhileItsAftermathFires) {
-  IncidentBook book;
+  FollowedIncidents book;
   const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
   for (const auto* const step : {"PrefixGrowth/p", "AlarmNospace/a!", "-AlarmNospace/a"})
     play(book, step, now);
@@ -349,7 +350,7 @@ TEST(IncidentBook, AnOutageKeepsItsHeadlineWhileItsAftermathFires) {
 }
 
 TEST(IncidentBook, BeginsWithTheEarliestOfItsAlerts) {
-  IncidentBook book;
+  FollowedIncidents book;
   const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
   const struct {
     const char* rule;
@@ -370,7 +371,7 @@ TEST(IncidentBook, DoesNotBeginWithTheElectionsOfAnEarlierIncident) {
   } rows[] = {{"Partition", 5min, 0s}, {"Partition", 2min, 2min}, {"BackupAge", 5min, 5min}};
   const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
   for (const auto& row : rows) {
-    IncidentBook book;
+    FollowedIncidents book;
     auto earlier = alert_of("shop", row.earlier, "", Severity::kWarning);
     earlier.pending_since = now.wall - 290s;
     book.put(earlier, now);
@@ -387,7 +388,7 @@ TEST(IncidentBook, DoesNotBeginWithTheElectionsOfAnEarlierIncident) {
 
 TEST(IncidentBook, ARestartKeepsIncidents) {
   const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
-  IncidentBook before;
+  FollowedIncidents before;
   const auto member = alert_of("shop", "MemberUnreachable", "a", Severity::kWarning);
   const auto risk = alert_of("shop", "QuorumAtRisk", "", Severity::kWarning);
   const auto backup = alert_of("shop", "BackupAge", "", Severity::kWarning);
@@ -396,7 +397,7 @@ TEST(IncidentBook, ARestartKeepsIncidents) {
   EXPECT_TRUE(before.take_changes().empty());
   EXPECT_EQ(before.open_incidents(), saved);
 
-  IncidentBook after;
+  FollowedIncidents after;
   EngineState firing{{risk.id, {.alert = risk}}};
   after.restore(saved, firing, now);
   EXPECT_EQ(after.of(risk.id)->incident, before.of(risk.id)->incident);
@@ -406,7 +407,7 @@ TEST(IncidentBook, ARestartKeepsIncidents) {
 }
 
 TEST(IncidentBook, ForgetsAnIncidentThatCannotBeReopened) {
-  IncidentBook book;
+  FollowedIncidents book;
   const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
   const auto alert = alert_of("shop", "MemberUnreachable", "a", Severity::kWarning);
   const auto id = book.put(alert, now).incident.id;
@@ -419,7 +420,7 @@ TEST(IncidentBook, ForgetsAnIncidentThatCannotBeReopened) {
 }
 
 TEST(IncidentBook, TellsTheEngineOfAConsequenceThatHasMoved) {
-  IncidentBook book;
+  FollowedIncidents book;
   const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
   for (const auto* const step : {"MemberUnreachable/a", "QuorumAtRisk", "-MemberUnreachable/a"})
     play(book, step, now);
@@ -448,7 +449,7 @@ TEST(IncidentBook, ACauseExplainsNothingThatBeginsAfterItsEnd) {
                {200s, false, 2, "FsyncSlow"},
                {20s, false, 2, "FsyncSlow", "s2"}};
   for (const auto& row : table) {
-    IncidentBook book;
+    FollowedIncidents book;
     const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
     auto cause = alert_of("shop", row.cause, "s1", Severity::kWarning);
     cause.pending_since = now.wall - 400s;

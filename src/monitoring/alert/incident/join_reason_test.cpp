@@ -10,6 +10,7 @@
 #include <gtest/gtest.h>
 
 #include "alert/incident/incident_book.hpp"
+#include "alert/testing/followed_incidents.hpp"
 #include "alert/testing/router_scene.hpp"
 
 namespace etcdmon::alert {
@@ -29,7 +30,7 @@ struct StagedProblem {
 
 // A letter for each problem: the incident that its alert has joined.
 std::string incidents_of_staged(const std::vector<StagedProblem>& problems) {
-  IncidentBook book;
+  FollowedIncidents book;
   std::map<std::string, char> letters;
   std::string joined(problems.size(), '?');
   const Now start{SteadyTime(1000s), WallTime(1'760'000'000s)};

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "alert/headline/names.hpp"
-#include "alert/headline/present_problems.hpp"
+#include "alert/problem/present_problems.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::alert {

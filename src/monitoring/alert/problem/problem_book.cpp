@@ -6,9 +6,9 @@
 #include <tuple>
 
 #include "alert/headline/headline.hpp"
-#include "alert/headline/present_problems.hpp"
 #include "alert/incident/incident_book.hpp"
 #include "alert/problem/course.hpp"
+#include "alert/problem/present_problems.hpp"
 #include "alert/problem/relations.hpp"
 #include "alert/rules/ended.hpp"
 
@@ -72,15 +72,6 @@ bool may_be_news(const Report& known, const model::Alert& alert, const Stage& st
          (stage.slowness > known.stage.slowness && stage.slowness >= kSlowdownAsNews);
 }
 
-// The ids of the alerts that still fire although the view shows that their problem has ended.
-std::vector<std::string> stopped_in(const model::ClusterView& view) {
-  std::vector<std::string> ids;
-  for (auto& problem : reported_problems(view)) {
-    if (problem.until) ids.push_back(std::move(problem.alert_id));
-  }
-  return ids;
-}
-
 std::optional<WallTime> end_of_last_outage(std::span<ProblemRecord* const> records) {
   std::optional<WallTime> end;
   for (const auto* const record : records) end = std::max(end, record->paused_at);
@@ -88,6 +79,26 @@ std::optional<WallTime> end_of_last_outage(std::span<ProblemRecord* const> recor
 }
 
 }  // namespace
+
+std::optional<BlindSpot> ProblemBook::date(model::Assessment& assessment) {
+  return look_ ? look_->date(assessment) : std::nullopt;
+}
+
+std::vector<Problem> ProblemBook::note(model::ClusterView& view) {
+  reported_ = reported_problems(view);
+  auto complete = occurrences_.note(reported_, view, look_ ? &*look_ : nullptr);
+  view.problems = occurrences_.current();
+  return complete;
+}
+
+void ProblemBook::restore(SavedProblems saved, std::optional<WallTime> watched_until, Now now) {
+  look_.emplace(watched_until, now);
+  if (!watched_until) std::erase_if(saved.open, [](const Problem& one) { return !one.until; });
+  for (const auto& record : saved.open) {
+    if (!record.until) look_->expect(record, now);
+  }
+  occurrences_.restore(std::move(saved));
+}
 
 std::vector<ProblemPtr> ProblemBook::step(const Step& step, Now now) {
   for (const auto& event : step.events) {
@@ -235,13 +246,11 @@ void ProblemBook::note_departures(const Step& step) {
 void ProblemBook::judge_built_in(const Step& step, Now now) {
   const auto entries = built_in();
   note_members(step, now);
-  std::optional<std::vector<std::string>> stopped;
+  // Its alert still fires, although the view shows that the problem has ended.
   const auto has_stopped = [&](const model::Alert& alert) {
-    if (step.view == nullptr || alert.evidence != model::Evidence::kFound ||
-        alert.severity == model::Severity::kInfo)
-      return false;
-    if (!stopped) stopped = stopped_in(*step.view);
-    return std::ranges::count(*stopped, alert.id) > 0;
+    if (step.view == nullptr || alert.evidence != model::Evidence::kFound) return false;
+    const auto found = std::ranges::find(reported_, alert.id, &Problem::alert_id);
+    return found != reported_.end() && found->until.has_value();
   };
   std::vector<ProblemRecord*> records;
   for (auto* const entry : entries) {

@@ -13,6 +13,9 @@
 #include <vector>
 
 #include "alert/engine_state.hpp"
+#include "alert/problem/alert_course.hpp"
+#include "alert/problem/first_look.hpp"
+#include "alert/problem/occurrences.hpp"
 #include "alert/problem/problem_record.hpp"
 #include "model/cluster_view.hpp"
 #include "model/event.hpp"
@@ -23,7 +26,14 @@ class IncidentBook;  // alert/incident/incident_book.hpp
 struct RuleInput;    // alert/rule_input.hpp
 
 /// It belongs to one engine, and has a record for each problem whose alerts fire or have resolved
-/// lately.
+/// lately. An evaluation calls it in this order:
+///
+///     date()    before the rules  what the monitor has not seen
+///     follow()  after the engine  for incidents
+///     note()    with the view     for the status and the event log
+///     step()    last              for notifications
+///
+/// Alerts that are not about a judged cluster need only follow() and step().
 ///
 /// Pure but for its state. Threads: one owner.
 class ProblemBook {
@@ -35,6 +45,23 @@ class ProblemBook {
   ~ProblemBook() = default;
   ProblemBook(ProblemBook&&) = default;
   ProblemBook& operator=(ProblemBook&&) = default;
+
+  /// Call it with each judgement. Sets Assessment::first_look, and dates the verdicts that continue
+  /// a saved problem from its start. Returns the blind spot for the event log, once the first look
+  /// is over.
+  std::optional<BlindSpot> date(model::Assessment& assessment);
+
+  /// `alerts`: after the `events`. Returns the changes in the order in which they happened.
+  std::vector<Course> follow(std::span<const model::AlertEvent> events, const EngineState& alerts,
+                             Now now) {
+    return courses_.follow(events, alerts, now);
+  }
+
+  /// Call it once the view has its alerts and its maintenance. Sets ClusterView::problems, and
+  /// returns the occurrences that are complete, for the event log.
+  std::vector<Problem> note(model::ClusterView& view);
+  /// What the last note() has found in its view. Those that have ended have `until`.
+  const std::vector<Problem>& reported() const { return reported_; }
 
   /// The result of one step of the engine.
   struct Step {
@@ -52,6 +79,17 @@ class ProblemBook {
 
   /// A record from before a restart. The next step returns it.
   void restore(const ProblemRecord& saved);
+  /// The alerts that fired before a restart, the oldest first, for IncidentBook::restore().
+  std::vector<Course> resume(const EngineState& alerts, Now now) {
+    return courses_.resume(alerts, now);
+  }
+  /// Begins the first look. `watched_until`: nullopt if the cluster was never watched before.
+  void restore(SavedProblems saved, std::optional<WallTime> watched_until, Now now);
+  /// For a single check: all problems that it finds may have begun earlier.
+  void look_only_once(Now now) { look_ = FirstLook::without_end(now); }
+  /// For restore(); nullopt: the last result is still good enough. While a problem is young, this
+  /// also returns a result every few seconds, so that a crash loses little of its length.
+  std::optional<SavedProblems> take_unsaved(Now now) { return occurrences_.take_unsaved(now); }
 
  private:
   struct Entry {
@@ -79,6 +117,10 @@ class ProblemBook {
   void touch(Entry& entry);
   std::vector<Entry*> built_in();
 
+  std::optional<FirstLook> look_;  ///< nullopt: the monitor has missed nothing
+  AlertCourses courses_;
+  Occurrences occurrences_;
+  std::vector<Problem> reported_;
   /// Users' problems come last. The entries do not move, also if the book does.
   std::map<std::pair<bool, ProblemKey>, Entry> entries_;
   std::map<std::string, Known> known_;  ///< by alert id: all that have a report

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "alert/incident/incident_book.hpp"
+#include "alert/testing/followed_incidents.hpp"
 #include "alert/testing/scene.hpp"
 #include "model/testing/states.hpp"
 
@@ -93,7 +94,7 @@ TEST(LeaderChange, ThatEndsAnOutageIsNotCounted) {
 }
 
 TEST(LeaderChange, IsNoDetailOfASlowDisk) {
-  IncidentBook book;
+  FollowedIncidents book;
   const Now now{SteadyTime(10'000s), WallTime(1'760'000'000s)};
   const auto incident_of = [&](const char* rule, const char* subject, Duration since) {
     model::Alert alert;

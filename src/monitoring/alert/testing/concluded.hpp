@@ -6,13 +6,17 @@
 #include "alert/cause/diagnosis.hpp"
 #include "alert/conclusion/conclusion.hpp"
 #include "alert/conclusion/lead.hpp"
+#include "alert/problem/present_problems.hpp"
 
 namespace etcdmon::alert {
 
+inline RankedView ranked_view_of(const model::ClusterView& view) {
+  return rank_view(view, reported_problems(view), diagnose(symptoms_of(view)));
+}
+
 /// It keeps the problem and the step of the lead, which only an engine can choose.
 inline model::ClusterView concluded(model::ClusterView view) {
-  view.conclusion =
-      conclude(view, rank_view(view, diagnose(symptoms_of(view))), view.conclusion.lead);
+  view.conclusion = conclude(view, ranked_view_of(view), view.conclusion.lead);
   return view;
 }
 
@@ -20,8 +24,7 @@ inline model::ClusterView concluded(model::ClusterView view) {
 inline model::ClusterView concluded(model::ClusterView view, Engine& engine,
                                     const RuleInput& input) {
   view.alerts = engine.active();
-  view.conclusion.lead =
-      choose_lead(view, rank_view(view, diagnose(symptoms_of(view))), engine, input);
+  view.conclusion.lead = choose_lead(view, ranked_view_of(view), engine, input);
   return concluded(std::move(view));
 }
 

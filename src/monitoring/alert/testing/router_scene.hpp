@@ -38,7 +38,8 @@ struct Books : RestoredAlerts {
   }
   void step(std::span<model::AlertEvent> events, NotificationRouter& router, Now now,
             std::span<const model::Event> changes = {}) {
-    for (const auto& [id, incident] : incidents.step(events, alerts, now))
+    for (const auto& [id, incident] :
+         incidents.step(problems.follow(events, alerts, now), events, now))
       alerts.at(id).alert.incident = incident;
     router.note_incidents(incidents.take_changes(), now);
     if (view) view->alerts = std::vector<model::AlertPtr>();

@@ -161,7 +161,7 @@ void AlertNotifier::continue_books(const Saved& saved,
     if (!incident.ended_at && is_owner(owner_of(incident.cluster, incident.effect.rule)))
       open.push_back(record);
   }
-  restored.incidents.restore(std::move(open), restored.alerts, now);
+  restored.continue_incidents(std::move(open), now);
   std::ranges::move(restored.incidents.take_changes(), std::back_inserter(loaded_.incidents));
   if (const auto& notified = notified_in(saved)) {
     for (const auto& [id, problem] : notified->problems) {

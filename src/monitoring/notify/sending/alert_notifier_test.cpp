@@ -43,7 +43,7 @@ struct StoppedClock final : Clock {
 // The alerts of the cluster "prod".
 struct NotifiedCluster : alert::RestoredAlerts {
   void step(AlertNotifier& notifier, std::vector<model::AlertEvent> events, Now now) {
-    const auto changed = assign_incidents(incidents, events, alerts, now);
+    const auto changed = assign_incidents(incidents, problems, events, alerts, now);
     notifier.handle_step("prod", events, changed, problems.step({events, alerts, incidents}, now),
                          alerts);
   }
@@ -285,7 +285,8 @@ TEST(AlertNotifier, AnOutageThatEndsWhileTheMonitorIsStoppedHasOnlyAMinimumLengt
         clock.time = scene.now;
         auto events = engine.step(scene.now, scene.input());
         for (const auto& event : events) last_summary = event.alert.summary;
-        engine.set_incidents(book.step(events, engine.state(), scene.now));
+        const auto courses = books.problems.follow(events, engine.state(), scene.now);
+        engine.set_incidents(book.step(courses, events, scene.now));
         notifier.handle_step("prod", events, book.take_changes(),
                              books.problems.step({events, engine.state(), book}, scene.now),
                              engine.state());
@@ -315,8 +316,7 @@ TEST(AlertNotifier, AnOutageThatEndsWhileTheMonitorIsStoppedHasOnlyAMinimumLengt
     EXPECT_THAT(last_summary, testing::EndsWith("It refused them " + row.length));
     const auto incidents = store->load(store::Kind::kIncident).value();
     ASSERT_EQ(incidents.size(), 1U);
-    const auto incident = parse_incident(incidents[0]).value().incident;
-    EXPECT_EQ(alert::summary_of(incident).headline.impact,
+    EXPECT_EQ(alert::summary_of(parse_incident(incidents[0]).value().incident).headline.impact,
               "Applications could not write " + row.length);
   }
 }

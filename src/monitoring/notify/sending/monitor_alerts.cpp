@@ -111,7 +111,8 @@ void MonitorAlerts::set_findings(std::string_view rule, std::vector<alert::Findi
   auto events = engine_.step(
       now,
       {.seen = nothing, .assessment = {}, .members = {}, .thresholds = {}, .reported = &findings_});
-  engine_.set_incidents(incidents_.step(events, engine_.state(), now));
+  engine_.set_incidents(
+      incidents_.step(problems_.follow(events, engine_.state(), now), events, now));
   incidents_.find_causes(engine_.state(), {});
   active_ = engine_.active();
   const auto problems = problems_.step({events, engine_.state(), incidents_}, now);

@@ -159,7 +159,7 @@ TEST(ReleasedGroup, OfRelease010KeepsOnePageAndClosesAllThatWasOpened) {
   for (const auto& [id, problem] : read.problems) scene.books.problems.restore(*problem.record);
   scene.router.restore({.problems = std::move(read.problems)}, scene.now);
   for (const auto& alert : alerts) scene.books.alerts[alert.id].alert = alert;
-  scene.books.incidents.restore({}, scene.books.alerts, scene.now);
+  scene.books.continue_incidents({}, scene.now);
   scene.evaluate();
   EXPECT_THAT(scene.run(1h), IsEmpty());
 

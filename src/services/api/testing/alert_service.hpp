@@ -34,8 +34,8 @@ struct FakeAlertService final : AlertService {
     alert.id = "0a";
     alert.summary = member_down.title;
     alert.pending_since = kNoon;
-    alert::EngineState firing{{alert.id, {.alert = alert}}};
-    books.incidents.restore({open}, firing, now);
+    books.alerts[alert.id].alert = alert;
+    books.continue_incidents({open}, now);
     handle({model::AlertEvent::What::kFiring, std::move(alert), kNoon}, now);
     deliver(now);
   }

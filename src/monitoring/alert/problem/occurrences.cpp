@@ -1,4 +1,4 @@
-#include "alert/headline/problem_recorder.hpp"
+#include "alert/problem/occurrences.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "alert/headline/headline.hpp"
-#include "alert/headline/present_problems.hpp"
 #include "alert/headline/ranking.hpp"
 
 namespace etcdmon::alert {
@@ -16,12 +15,6 @@ namespace {
 // A problem that returns within this time continues its record.
 constexpr std::chrono::seconds kRecordContinues{30};
 constexpr std::chrono::seconds kShortestWithoutAlert{5};
-// Once the cluster is known to be unhealthy, the proof of its other problems takes up to this long.
-constexpr std::chrono::seconds kFirstProofsTake{5};
-// If no member responds.
-constexpr std::chrono::seconds kLongestFirstLook{30};
-// The judge dates some verdicts from before their first evidence, such as the loss of a leader.
-constexpr std::chrono::seconds kDatedBackBy{4};
 // A crash loses at most a twentieth of a problem's length, or a second.
 constexpr int kSavesPerLength = 20;
 // After that, the monitor's routine mark that it is running is exact enough.
@@ -75,78 +68,20 @@ bool is_worth_recording(const Problem& record) {
          *record.until - *record.since >= kShortestWithoutAlert;
 }
 
-void ProblemRecorder::restore(SavedProblems saved, std::optional<WallTime> watched_until, Now now) {
-  look_ = Look{.times = {now.steady - kDatedBackBy, now.steady},
-               .deadline = now.steady + kLongestFirstLook,
-               .blind_spot = {}};
-  if (watched_until)
-    look_->blind_spot = BlindSpot{.since = std::min(*watched_until, now.wall), .until = now.wall};
+void Occurrences::restore(SavedProblems saved) {
   for (auto& record : saved.logged) {
     ended_.insert(record.alert_id);
     logged_[record.alert_id] = record;
   }
-  for (auto& record : saved.open) {
-    if (!record.until) {
-      if (!watched_until) continue;
-      look_->had_problems = true;
-      unconfirmed_.insert(record.alert_id);
-      const auto age = std::max<Duration>(now.wall - *record.since, Duration(0));
-      continued_.push_back({record.rule, record.subject, now.steady - age});
-    }
-    open_.push_back(std::move(record));
-  }
-}
-
-std::optional<BlindSpot> ProblemRecorder::date(model::Assessment& assessment) {
-  if (!look_) return std::nullopt;
-  auto& look = *look_;
-  const auto now = assessment.at;
-  const bool was_over = look.is_over;
-  if (!was_over) {
-    look.times.until = now.steady;
-    if (assessment.healthy)
-      look.deadline = std::min<SteadyTime>(look.deadline, now.steady + kFirstProofsTake);
-    look.is_over = assessment.healthy == true || now.steady >= look.deadline;
-  }
-  if (look.has_missed_time()) assessment.first_look = look.times;
-  backdate(assessment);
-  if (was_over || !look.is_over || !look.blind_spot) return std::nullopt;
-  look.blind_spot->first_look_until = now.wall;
-  return look.has_missed_time() || look.had_problems ? look.blind_spot : std::nullopt;
-}
-
-// The judge knows only when it found a problem, and keeps that time for as long as it lasts.
-void ProblemRecorder::backdate(model::Assessment& assessment) {
-  const auto move_back = [this](SteadyTime& since, SteadyTime to) {
-    if (since <= look_->times.until) since = std::min(since, to);
-  };
-  std::erase_if(continued_, [&](const Continued& problem) {
-    const auto verdict = std::ranges::find_if(assessment.verdicts, [&](const model::Verdict& one) {
-      return rule_of(one) == problem.rule && one.subject == problem.subject;
-    });
-    if (verdict == assessment.verdicts.end()) return look_->is_over;
-    move_back(verdict->since, problem.since);
-    for (auto& member : assessment.members) {
-      if (member.id != verdict->member || !member.state.is_silent() ||
-          !kinds::kLostMember.has(ref_of(problem.rule, {}).kind))
-        continue;
-      move_back(member.since, problem.since);
-      move_back(member.state.since, problem.since);
-    }
-    return false;
-  });
+  open_ = std::move(saved.open);
 }
 
 // No alert or verdict reports the problem of the record.
-void ProblemRecorder::end_missing(Problem& record, WallTime now) {
-  if (unconfirmed_.contains(record.alert_id)) {
-    if (!look_->is_over) return;
-    unconfirmed_.erase(record.alert_id);
-    record.until = std::max(look_->blind_spot->since, *record.since);
-    record.is_end_unobserved = look_->has_missed_time();
-  } else {
+void Occurrences::end_missing(Problem& record, WallTime now, FirstLook* look) {
+  if (look == nullptr || !look->misses(record))
     record.until = now;
-  }
+  else if (!look->give_up_on(record))
+    return;
   is_unsaved_ |= is_built_in(record);
   // In its last seconds, a member that starts seems to be only out of the monitor's reach.
   if (kind_of(record.rule, record.subject) != HeadlineKind::kMemberDown) return;
@@ -154,40 +89,49 @@ void ProblemRecorder::end_missing(Problem& record, WallTime now) {
   add_past_state(record.member_state, record);
 }
 
-std::vector<Problem> ProblemRecorder::note(const model::ClusterView& view) {
+void Occurrences::add(Problem problem, WallTime now, std::vector<Problem>& complete) {
+  const auto record = std::ranges::find(open_, problem.alert_id, &Problem::alert_id);
+  if (record == open_.end()) {
+    const bool has_ended_before = ended_.contains(problem.alert_id);
+    if (problem.until && has_ended_before) return;
+    // Restarts or elections were not a problem until there were too many.
+    if (has_ended_before || kinds::kRepetitions.has(ref_of(problem).kind))
+      begin_at(problem.until.value_or(now), problem);
+    is_unsaved_ |= is_built_in(problem);
+    open_.push_back(std::move(problem));
+  } else if (const bool fires_anew =
+                 record->fires && problem.since > *record->since + kRecordContinues;
+             fires_anew || (!problem.until && is_next_fault(problem, *record, now))) {
+    if (!fires_anew) begin_at(now, problem);
+    record->until = record->until.value_or(*problem.since);
+    complete.push_back(std::exchange(*record, std::move(problem)));
+  } else {
+    is_unsaved_ |= is_built_in(problem) && (problem.fires != record->fires ||
+                                            problem.until.has_value() != record->until.has_value());
+    continue_record(*record, std::move(problem), now);
+  }
+}
+
+std::vector<Problem> Occurrences::note(std::vector<Problem>& reported,
+                                       const model::ClusterView& view, FirstLook* look) {
   const auto now = view.assessment.at.wall;
-  auto found = reported_problems(view);
-  const auto is_gone = [&found](const std::string& alert_id) {
-    return std::ranges::count(found, alert_id, &Problem::alert_id) == 0;
+  const auto is_gone = [&reported](const std::string& alert_id) {
+    return std::ranges::count(reported, alert_id, &Problem::alert_id) == 0;
   };
   std::erase_if(ended_, is_gone);
+  // What began like an election, and has not elected a leader, is the start of an outage.
+  is_unsaved_ |= std::erase_if(open_, [&](const Problem& record) {
+                   return record.kind == HeadlineKind::kElection && !record.until &&
+                          !record.fires && is_gone(record.alert_id) &&
+                          view.assessment.quorum.has_quorum == false;
+                 }) > 0;
   for (auto& record : open_) {
-    if (!record.until && is_gone(record.alert_id)) end_missing(record, now);
+    if (!record.until && is_gone(record.alert_id)) end_missing(record, now, look);
   }
   std::vector<Problem> complete;
-  for (auto& problem : found) {
-    unconfirmed_.erase(problem.alert_id);
-    const auto record = std::ranges::find(open_, problem.alert_id, &Problem::alert_id);
-    const bool has_ended_before = ended_.contains(problem.alert_id);
-    if (record == open_.end()) {
-      if (problem.until && has_ended_before) continue;
-      // Restarts or elections were not a problem until there were too many.
-      if (has_ended_before || kinds::kRepetitions.has(ref_of(problem).kind))
-        begin_at(problem.until.value_or(now), problem);
-      is_unsaved_ |= is_built_in(problem);
-      open_.push_back(std::move(problem));
-    } else if (const bool fires_anew =
-                   record->fires && problem.since > *record->since + kRecordContinues;
-               fires_anew || (!problem.until && is_next_fault(problem, *record, now))) {
-      if (!fires_anew) begin_at(now, problem);
-      record->until = record->until.value_or(*problem.since);
-      complete.push_back(std::exchange(*record, std::move(problem)));
-    } else {
-      is_unsaved_ |=
-          is_built_in(problem) && (problem.fires != record->fires ||
-                                   problem.until.has_value() != record->until.has_value());
-      continue_record(*record, std::move(problem), now);
-    }
+  for (const auto& problem : reported) {
+    if (look != nullptr) look->confirm(problem.alert_id);
+    add(problem, now, complete);
   }
   std::erase_if(open_, [&](const Problem& record) {
     if (!record.until || now - *record.until < kRecordContinues) return false;
@@ -201,10 +145,20 @@ std::vector<Problem> ProblemRecorder::note(const model::ClusterView& view) {
     logged_[record.alert_id] = record;
   }
   forget_logged(view);
+  // An alert may still fire after the end of the maintenance that caused it.
+  for (auto& problem : reported)
+    problem.is_planned |= problem.until && was_planned(problem.alert_id);
   return complete;
 }
 
-void ProblemRecorder::forget_logged(const model::ClusterView& view) {
+bool Occurrences::was_planned(const std::string& alert_id) const {
+  const auto logged = logged_.find(alert_id);
+  const auto open = std::ranges::find(open_, alert_id, &Problem::alert_id);
+  return (logged != logged_.end() && logged->second.is_planned) ||
+         (open != open_.end() && open->is_planned);
+}
+
+void Occurrences::forget_logged(const model::ClusterView& view) {
   // Thousands of users' rules may end at once, and the status names only one of them.
   const Problem* last_of_user = nullptr;
   for (const auto& [alert_id, record] : logged_) {
@@ -227,7 +181,7 @@ void ProblemRecorder::forget_logged(const model::ClusterView& view) {
   });
 }
 
-std::optional<SavedProblems> ProblemRecorder::take_unsaved(Now now) {
+std::optional<SavedProblems> Occurrences::take_unsaved(Now now) {
   const auto is_due = [&](const Problem& record) {
     const Duration age = now.wall - *record.since;
     return !record.until && is_built_in(record) && age < kYoungProblem &&
@@ -246,7 +200,7 @@ std::optional<SavedProblems> ProblemRecorder::take_unsaved(Now now) {
   return saved;
 }
 
-std::shared_ptr<const std::vector<Problem>> ProblemRecorder::current() const {
+std::shared_ptr<const std::vector<Problem>> Occurrences::current() const {
   std::vector<Problem> all;
   for (const auto& [alert_id, record] : logged_) all.push_back(record);
   all.insert(all.end(), open_.begin(), open_.end());

@@ -1,4 +1,4 @@
-#include "alert/headline/present_problems.hpp"
+#include "alert/problem/present_problems.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -268,14 +268,6 @@ bool is_planned(const ClusterView& cluster, std::string_view rule, std::string_v
          is_expected(*cluster.maintenance, rule, subject, cluster.assessment.at.wall);
 }
 
-// Its alert may still fire after the end of the maintenance.
-bool has_ended_as_planned(const Problem& problem, const ClusterView& cluster) {
-  return problem.until && cluster.problems &&
-         std::ranges::any_of(*cluster.problems, [&problem](const Problem& record) {
-           return record.is_planned && record.alert_id == problem.alert_id;
-         });
-}
-
 // Marks the verdicts that they report.
 void add_alerts(const ClusterView& cluster, std::vector<bool>& reported,
                 std::vector<Problem>& problems) {
@@ -289,8 +281,7 @@ void add_alerts(const ClusterView& cluster, std::vector<bool>& reported,
     if (last_of_user != nullptr && last_of_user->rule == alert->rule) continue;
     last_of_user = find_rule(alert->rule) == nullptr ? alert.get() : nullptr;
     auto& problem = problems.emplace_back(problem_of(*alert, &cluster));
-    problem.is_planned =
-        is_planned(cluster, alert->rule, alert->subject) || has_ended_as_planned(problem, cluster);
+    problem.is_planned = is_planned(cluster, alert->rule, alert->subject);
     if (const auto verdict = verdict_of(*alert, cluster); verdict < reported.size())
       reported[verdict] = true;
   }
@@ -383,8 +374,8 @@ std::vector<Problem> reported_problems(const ClusterView& cluster) {
   return problems;
 }
 
-Problems problems_of(const ClusterView& cluster, const model::Diagnosis& cause) {
-  auto problems = reported_problems(cluster);
+Problems problems_of(const ClusterView& cluster, std::vector<Problem> problems,
+                     const model::Diagnosis& cause) {
   std::erase_if(problems, [](const Problem& problem) { return problem.is_planned; });
   add_risk(cluster, problems);
   if (cause.is_known() && cluster.assessment.healthy == true)
