@@ -75,8 +75,10 @@ class ClusterMonitor {
   void restore_alerts(alert::RestoredAlerts restored);
   /// The same for the diagnoses that had not ended.
   void restore_causes(std::vector<model::RecordedCause> causes);
-  /// Call it after restore_alerts() and before start(). See alert::ProblemRecorder::restore().
+  /// Call it after restore_alerts() and before start(). See alert::ProblemBook::restore().
   void restore_problems(alert::SavedProblems saved, std::optional<WallTime> watched_until);
+  /// For a single check. Call it before start().
+  void look_only_once() { evaluator_.state.problems.look_only_once(SystemClock{}.now()); }
   /// The versions of its views are above this one.
   void continue_versions(std::uint64_t last) { evaluator_.state.versions_above = last; }
   /// After stop(), if the cluster is no longer configured.

@@ -178,6 +178,7 @@ Task<> check_cluster(CheckedCluster& cluster, alert::Thresholds limits,
     return timeout.is_given() ? started + *timeout
                               : cluster.run.default_deadline(*timeout + cluster.election_allowance);
   };
+  monitor.look_only_once();
   monitor.start({});
   while (!cluster.run.is_complete(*monitor.view(), steady_clock::now()) &&
          steady_clock::now() < deadline()) {
@@ -299,7 +300,6 @@ Result<Exit> check_clusters(const app::Settings& settings, const CheckOptions& o
   const bool is_verbose = options.given.last("log-level") != nullptr;
   const Logger logger(log::stderr_sink(is_verbose ? settings.logging.level : log::Level::kError,
                                        settings.logging.format));
-  const auto started = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
   auto& checked = *new CheckedClusters(logger);
   auto& loop = checked.loop;
   // A restored cluster may not be at the endpoints of the flags.
@@ -316,7 +316,7 @@ Result<Exit> check_clusters(const app::Settings& settings, const CheckOptions& o
          .thresholds = made.thresholds,
          .run = app::SingleRun(made.rules, steady_clock::now()),
          .election_allowance = allowance_for_elections(made.collect.monitoring),
-         .result = {.limits = given_limits(options.given), .started = started}});
+         .result = {.limits = given_limits(options.given)}});
   }
   checked.scope.spawn("check", check_all(checked, settings, options.timeout));
   loop.run();

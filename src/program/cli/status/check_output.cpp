@@ -130,18 +130,6 @@ json next_step_json(const std::optional<model::Lead>& next) {
           {"severity", model::name_of(next->severity)}};
 }
 
-// The check finds problems that began before it.
-model::Headline headline_of_check(const CheckResult& result) {
-  constexpr std::string_view kSince = "{since}";
-  auto headline = result.view.conclusion.headline;
-  const auto at = headline.impact.find(kSince);
-  const bool is_new = headline.tone != model::Tone::kUnknown && headline.since >= result.started;
-  if (at == std::string::npos || !is_new) return headline;
-  headline.impact.insert(at + kSince.size(), " or earlier");
-  headline.since = result.started;
-  return headline;
-}
-
 json headline_json(const model::Headline& headline) {
   JsonWriter out;
   out.begin_object();
@@ -235,7 +223,7 @@ Words exceeded_limit_sentences(const CheckResult& result) {
 }  // namespace
 
 std::string check_summary(const CheckResult& result) {
-  const auto headline = headline_of_check(result);
+  const auto& headline = result.view.conclusion.headline;
   const auto worst = result.view.conclusion.worst_present.value_or(model::Worst{});
   Words sentences{headline_sentences(headline, result.view)};
   if (sentences.front().find(worst.summary) == std::string::npos)
@@ -248,7 +236,7 @@ std::string check_summary(const CheckResult& result) {
 
 std::string check_text(const CheckResult& result, Detail detail) {
   const auto& view = result.view;
-  const auto headline = headline_of_check(result);
+  const auto& headline = result.view.conclusion.headline;
   auto out = fmt::format("{}: {}\n", view.cluster,
                          coloured(headline_sentences(headline, view), headline.tone));
   const auto status =
@@ -278,7 +266,7 @@ json check_json(const CheckResult& result) {
   json out = {
       {"cluster", view.cluster},
       {"healthy", assessment.healthy ? json(*assessment.healthy) : json()},
-      {"headline", headline_json(headline_of_check(result))},
+      {"headline", headline_json(result.view.conclusion.headline)},
       {"voters", known(quorum.voters)},
       {"available", known(quorum.available)},
       {"failures_tolerated", known(quorum.failures_tolerated)},

@@ -30,7 +30,6 @@ struct CheckResult {
   std::vector<app::UncheckedRule> unchecked{};
   std::vector<GivenLimit> limits{};
   std::vector<SilentServer> silent{};
-  WallTime started{};
 };
 
 /// The limits among `given`, not checked yet.
