@@ -86,7 +86,12 @@ bool is_of_earlier_outage(const RecordedCause& cause, const model::Incident& inc
 model::IncidentAnalysis analysis_of(const model::Incident& incident, const model::Alert* first,
                                     std::span<const RecordedCause> records,
                                     WallTime complete_since) {
-  auto record = recorded_cause_of(incident, records, complete_since);
+  // An outage that has returned has a cause of its own, and the status names that one.
+  std::vector<RecordedCause> current;
+  std::ranges::copy_if(records, std::back_inserter(current), [&incident](const RecordedCause& one) {
+    return !is_of_earlier_outage(one, incident);
+  });
+  auto record = recorded_cause_of(incident, current, complete_since);
   if (record && !is_of_earlier_outage(*record, incident)) {
     return {.cause = std::move(record->diagnosis),
             .cause_since = record->since,
@@ -101,7 +106,7 @@ model::IncidentAnalysis analysis_of(const model::Incident& incident, const model
   auto& evidence = analysis.cause.evidence;
   const auto& effect = incident.effect;
   for (const auto& one :
-       observations_for(records, effect.rule, effect.subject, effect.since, effect.until))
+       observations_for(current, effect.rule, effect.subject, effect.since, effect.until))
     evidence.push_back({.text = one.text, .member = one.member, .at = one.since});
   if (evidence.empty() && !before.is_known()) {
     std::ranges::copy_if(before.evidence, std::back_inserter(evidence),

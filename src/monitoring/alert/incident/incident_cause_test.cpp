@@ -160,6 +160,22 @@ TEST(IncidentCause, OfAnEarlierOutageDoesNotExplainTheNextOne) {
       is_of_earlier_outage(cause_record(CauseKind::kDisk, Certainty::kLikely, 0s), incident));
 }
 
+TEST(IncidentCause, OfADatabaseThatFillsAgainIsTheNewOne) {
+  auto incident = diagnosed_outage();
+  incident.effect.rule = "AlarmNospace";
+  incident.outages = {.ended = {{kOutageBegan, kOutageBegan + 1min}},
+                      .ongoing_since = kOutageBegan + 3min};
+  incident.effect.subject = "m1";
+  // Whichever member is full first raises the alarm.
+  const auto alarm = [](const char* on) { return fingerprint("ledger", "AlarmNospace", on); };
+  std::vector records{
+      cause_record(CauseKind::kDatabase, Certainty::kLikely, 0s, 1min, alarm("m1")),
+      cause_record(CauseKind::kDatabase, Certainty::kLikely, 3min, {}, alarm("m2"))};
+  records[0].diagnosis.text = records[0].diagnosis.culprit = "/first/";
+  records[1].diagnosis.text = records[1].diagnosis.culprit = "/second/";
+  EXPECT_EQ(analysis_of(incident, nullptr, records, kOutageBegan - 1h).cause.text, "/second/");
+}
+
 TEST(IncidentCause, FollowsTheRecordAndKeepsItAcrossARestart) {
   auto incident = diagnosed_outage();
   const auto follow = [&](const std::vector<RecordedCause>& records, Duration started) {
