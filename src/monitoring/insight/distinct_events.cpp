@@ -8,7 +8,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "alert/cause/explains.hpp"
+#include "alert/problem/problem_key.hpp"
 
 namespace etcdmon::insight {
 
@@ -35,8 +35,8 @@ AlertKey alert_of(const EventLogEntry& event) {
           subject != detail.end() && subject->is_string() ? subject->get<std::string>() : ""};
 }
 
-alert::ProblemRef problem_of(const AlertKey& key) {
-  return alert::ref_of(key.first, key.second);
+alert::ProblemKey problem_of(const AlertKey& key) {
+  return alert::key_of(key.first, key.second);
 }
 
 /// The alerts and alarms of one cluster that have been reported and have not ended.
@@ -44,7 +44,8 @@ class OpenReports {
  public:
   /// For the first event of an alert or alarm in a part of the log: an end has its start before it.
   void assume_start(const EventLogEntry& event) {
-    if (event.type == "alert_resolved") alerts_.emplace(alert_of(event), event.severity);
+    if (event.type == "alert_resolved")
+      problems_[problem_of(alert_of(event))].emplace(alert_of(event), event.severity);
     if (event.type == "alarm_cleared") alarms_.insert(event.subject);
   }
 
@@ -55,36 +56,39 @@ class OpenReports {
   }
 
  private:
-  static bool reports_alarm(const std::pair<const AlertKey, model::Severity>& open) {
+  using Alerts = std::map<AlertKey, model::Severity>;
+
+  static bool reports_alarm(const std::pair<const alert::ProblemKey, Alerts>& open) {
     using enum alert::ProblemKind;
-    return (kFullDatabase | kCorruptAlarm).has(problem_of(open.first).kind);
+    return (kFullDatabase | kCorruptAlarm).has(open.first.family);
   }
 
   bool add_alert(const EventLogEntry& event) {
     const auto key = alert_of(event);
     const bool is_end = event.type == "alert_resolved";
-    const bool was_open = alerts_.erase(key) > 0;
-    const bool is_repeated = std::ranges::any_of(alerts_, [&](const auto& other) {
-      return alert::is_same_problem(problem_of(other.first), problem_of(key)) &&
-             (is_end || other.second >= event.severity);
-    });
-    if (!is_end) alerts_.emplace(key, event.severity);
+    const auto problem = problems_.try_emplace(problem_of(key)).first;
+    auto& alerts = problem->second;
+    const bool was_open = alerts.erase(key) > 0;
+    const bool is_repeated = std::ranges::any_of(
+        alerts, [&](const auto& other) { return is_end || other.second >= event.severity; });
+    if (!is_end) alerts.emplace(key, event.severity);
+    if (alerts.empty()) problems_.erase(problem);
     return !is_repeated && (was_open || !is_end);
   }
 
   // The last alarm is cleared when the problem ends, but its alerts resolve minutes later.
   bool add_alarm(const EventLogEntry& event) {
     if (event.type == "alarm_raised") {
-      const bool is_first = alarms_.empty() && std::ranges::none_of(alerts_, reports_alarm);
+      const bool is_first = alarms_.empty() && std::ranges::none_of(problems_, reports_alarm);
       alarms_.insert(event.subject);
       return is_first;
     }
     if (const auto own = alarms_.find(event.subject); own != alarms_.end()) alarms_.erase(own);
-    if (alarms_.empty()) std::erase_if(alerts_, reports_alarm);
+    if (alarms_.empty()) std::erase_if(problems_, reports_alarm);
     return alarms_.empty();
   }
 
-  std::map<AlertKey, model::Severity> alerts_;
+  std::map<alert::ProblemKey, Alerts> problems_;
   std::multiset<std::string> alarms_;  // the member of each
 };
 

@@ -53,25 +53,7 @@ std::vector<Problem> all_problems(const RecordedPast& past) {
     problem.summary = failed.text();
     problem.fires = false;
   }
-  for (const auto& record : past.causes) {
-    const bool is_of_notice = !record.alerts.empty() && record.severity == model::Severity::kInfo;
-    const auto& cause = record.diagnosis;
-    if (!record.is_cause() || is_of_notice ||
-        alert::correction_of(record, past.causes) != nullptr ||
-        !alert::sustains(cause.key(), alert::rule_for_cause(cause), cause.member))
-      continue;
-    const bool has_problem = std::ranges::any_of(all, [&](const Problem& problem) {
-      if (!record.overlaps(problem.since.value_or(past.at),
-                           problem.until.value_or(WallTime::max())))
-        return false;
-      if (problem.cause) return problem.cause->key().agrees_with(cause.key());
-      return alert::can_produce(cause.key(), problem.rule, problem.subject);
-    });
-    if (has_problem) continue;
-    auto& problem = all.emplace_back(alert::problem_of(cause));
-    problem.since = record.since;
-    problem.until = record.until;
-  }
+  alert::add_implied_problems(past.causes, past.at, all);
   return all;
 }
 
