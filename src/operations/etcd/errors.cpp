@@ -53,6 +53,10 @@ bool is_unknown_user(const Error& error) {
   return error.cause == Cause::kNone && error.reason == ErrorReason::kUnknownUser;
 }
 
+bool lacks_permission(const Error& error) {
+  return error.code == ErrorCode::kPermissionDenied || is_unknown_user(error);
+}
+
 bool is_unknown_token(const Error& error) {
   return error.cause == Cause::kNone && error.reason == ErrorReason::kInvalidToken;
 }

@@ -15,6 +15,8 @@ namespace etcdmon::etcd {
 bool is_not_authorised(const Error& error);
 /// The request had no login, and the common name of the client certificate is not a user of etcd.
 bool is_unknown_user(const Error& error);
+/// etcd knows who is calling, but that user may not make the call. Another user may succeed.
+bool lacks_permission(const Error& error);
 /// The member does not know the token. A single such error is normal after a login: tokens are
 /// replicated through raft, and a member that lags behind receives them late.
 bool is_unknown_token(const Error& error);
