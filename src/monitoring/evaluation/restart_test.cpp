@@ -173,6 +173,17 @@ TEST_F(RememberedProblems, ContinueAcrossARestart) {
   }
 }
 
+TEST_F(RememberedProblems, HaveANextStepBeforeTheyAreProvenAgain) {
+  lose_quorum();
+  watch(15s);
+  restart(20s);
+  for (int second = 0; second < 15; ++second) {
+    watch(1s);
+    EXPECT_THAT(concluded().lead.value_or(model::Lead{}).advice.text, HasSubstr("Start s2 and s3"))
+        << second << " s: " << concluded().headline.text;
+  }
+}
+
 TEST_F(RememberedProblems, KeepTheirStartWhileTheirAlertIsPending) {
   cluster_["s3"].mode = Mode::kDead;
   watch(10s);

@@ -46,6 +46,14 @@ SideObservations observations_beside(const Lead& lead, const ClusterView& view) 
   return observations_for(observe(symptoms), lead.subject, since);
 }
 
+// After a restart, the proof of a problem takes some seconds, in which the headline still names it.
+const model::Alert* alert_with_step(const Problem& problem, const Engine& engine) {
+  const auto record = engine.state().find(problem.alert_id);
+  const bool is_awaited = record != engine.state().end() && record->second.remembered;
+  return is_awaited && !problem.until ? &record->second.alert
+                                      : engine.found_alert(problem.alert_id);
+}
+
 // If its problem is not found at present, its step may have been done.
 bool can_lead_incident(const model::Alert& alert) {
   return alert.state == model::AlertState::kFiring && !alert.incident.empty() &&
@@ -78,7 +86,7 @@ std::optional<Lead> choose_lead(const ClusterView& view, const RankedView& ranke
                 .advice = engine.advice().of(*verdict, input)};
   }
   // An ended problem keeps its step only while its rule finds something, such as deleted keys.
-  const auto* const alert = problem ? engine.found_alert(problem->alert_id) : nullptr;
+  const auto* const alert = problem ? alert_with_step(*problem, engine) : nullptr;
   if (alert == nullptr || alert->evidence == model::Evidence::kHidden ||
       (problem->until && alert->evidence == model::Evidence::kEnding) || alert->next->text.empty())
     return std::nullopt;
