@@ -106,15 +106,17 @@ JoinReason join_reason(const Problem& added, const Problem& known) {
   const auto one = ref_of(added);
   const auto other = ref_of(known);
   // A database passes the limit of an info alert on its way to being full.
-  const bool is_same = kinds::kFilling.has_both(one.kind, other.kind) ||
-                       (is_same_problem(one, other) && !would_hide(known, added));
+  const bool both_fill = kinds::kFilling.has_both(one.kind, other.kind);
+  const bool is_same = both_fill || (is_same_problem(one, other) && !would_hide(known, added));
   // A count of past events says nothing about the present.
   const bool fires = known.fires && !counts_past(other.kind);
   // A series of failures is known to be over only when the next one is overdue.
   const bool follows_series =
       (kinds::kFlapping | kinds::kCrashLoop).has(other.kind) && kinds::kFailures.has(one.kind) &&
       (known.until ? !shares_cause(added, known) : causes_differ(added, known));
-  const bool overlap = fires && !follows_series && (!known.until || added.since <= known.until);
+  // A database that fills up again keeps the earlier alerts firing, and with them their incident.
+  const bool overlap =
+      fires && !follows_series && (!known.until || added.since <= known.until || both_fill);
   // An outage delays the resolution of a problem that had already ended, but only continues that
   // problem if it may have the same cause. An alarm never costs the quorum.
   const bool had_ended = !is_same && known.until && *known.until + kHiddenWithin < added.since &&

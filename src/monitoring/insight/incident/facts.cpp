@@ -11,6 +11,7 @@
 #include "alert/headline/failed_requests.hpp"
 #include "alert/headline/headline.hpp"
 #include "alert/headline/names.hpp"
+#include "alert/rules/prefix_growth.hpp"
 #include "insight/incident/times.hpp"
 #include "insight/recorded_problems.hpp"
 #include "model/texts.hpp"
@@ -272,8 +273,29 @@ FactLines lines_of_problems(const model::Incident& incident,
   return lines;
 }
 
+// Those that the culprit of a database names; empty: none.
+std::string_view keys_in(std::string_view culprit) {
+  namespace culprits = model::culprits;
+  for (const auto how : {culprits::kLiveKeys, culprits::kOldRevisions, culprits::kWrites}) {
+    if (culprit.starts_with(how) && culprit.size() > how.size())
+      return culprit.substr(how.size() + 1);
+  }
+  return {};
+}
+
+bool is_said_by(const model::CauseKey& shown, const model::Diagnosis& cause) {
+  if (cause.kind != CauseKind::kDatabase || shown.kind != cause.kind)
+    return cause.key().agrees_with(shown);
+  const auto one = alert::group_title(keys_in(shown.culprit));
+  const auto other = alert::group_title(keys_in(cause.culprit));
+  return keys_in(shown.culprit).empty() || keys_in(cause.culprit).empty() ||
+         one.starts_with(other) || other.starts_with(one);
+}
+
 ProblemRef topic_of(const model::Diagnosis& cause) {
   if (cause.kind == CauseKind::kNetwork) return {kinds::kPartition};
+  if (cause.kind == CauseKind::kDatabase)
+    return {kinds::kOther, name_of(cause.kind), keys_in(cause.culprit)};
   const auto kind = cause.kind == CauseKind::kDisk ? kinds::kSlowDisk : kinds::kOther;
   return {kind, name_of(cause.kind), cause.member};
 }
@@ -298,14 +320,16 @@ FactLines lines_of_causes(const model::Incident& incident,
                              cause.kind == CauseKind::kLeader;
       const bool is_own =
           std::ranges::find_first_of(record.alerts, incident.alerts) != record.alerts.end();
-      const bool is_shown = cause.key().agrees_with(shown) ||
-                            (cause.kind == CauseKind::kDatabase && shown.kind == cause.kind);
-      if (has_event || !is_own || is_shown || alert::correction_of(record, records) != nullptr)
+      if (has_event || !is_own || is_said_by(shown, cause) ||
+          alert::correction_of(record, records) != nullptr)
         continue;
       line.topic = topic_of(cause);
       line.fact.kind = FactKind::kCause;
       line.fact.severity = model::Severity::kWarning;
-      line.fact.text = fmt::format("{}: {}", label_of(cause.certainty), cause.statement());
+      // The first sentence about live keys does not name them.
+      const bool needs_details = cause.culprit.starts_with(model::culprits::kLiveKeys);
+      line.fact.text = fmt::format("{}: {}", label_of(cause.certainty),
+                                   needs_details ? cause.text : cause.statement());
     } else {
       const bool is_of_writes = record.load == model::RisenLoad::kWrites;
       if (record.load == model::RisenLoad::kOther ||

@@ -142,6 +142,20 @@ TEST(IncidentFacts, DoNotRepeatTheCauseOfTheIncident) {
   EXPECT_THAT(story.lines(), ElementsAre("0..90 impact: The database was full."));
 }
 
+TEST(IncidentFacts, NameOtherKeysThatHaveFilledTheDatabase) {
+  Story story("AlarmNospace");
+  story.alert(0s, 400s, "AlarmNospace", "m1", "It is full.");
+  story.incident.analysis.emplace().cause = {.kind = CauseKind::kDatabase,
+                                             .culprit = "live keys /registry/pods/"};
+  for (const auto& [since, keys] : {std::pair(0s, "pods"), {200s, "/b/"}, {300s, "/c/"}}) {
+    story.record(since, since + 20s, CauseKind::kDatabase, fmt::format("{} fill it.", keys))
+        .diagnosis.culprit = fmt::format("writes {}", keys);
+  }
+  EXPECT_THAT(story.lines(), ElementsAre("0..400 impact: The database was full.",
+                                         "200..220 cause: Most likely cause: /b/ fill it.",
+                                         "300..320 cause: Most likely cause: /c/ fill it."));
+}
+
 TEST(IncidentFacts, CountWhatIsRepeated) {
   Story story("LeaderChanges");
   story.alert(0s, 400s, "LeaderChanges", "", "The leader has changed 4 times.");
