@@ -165,7 +165,9 @@ void ClusterMonitor::set_circumstance(T alert::Circumstances::* part, T value) {
 }
 
 void ClusterMonitor::set_filling(alert::Filling filling) {
-  set_circumstance(&alert::Circumstances::filling, {filling.prefix, filling.text});
+  const auto culprit = filling.are_keys_small ? model::culprits::kOldRevisions : "";
+  set_circumstance(&alert::Circumstances::filling,
+                   {filling.prefix, filling.text, std::string(culprit)});
   reports_->filling = std::move(filling);
 }
 

@@ -126,7 +126,8 @@ struct StepFormat {
                  figures, summary_after_outage);
   ETCDMON_FIELDS(model::Verdict, check, severity, member, subject, summary, detail, since,
                  monitor_only, value, threshold, is_data_at_risk, summary_after_outage);
-  ETCDMON_FIELDS(alert::Filling, prefix, text, last_writes, last_written, repair, live_bytes);
+  ETCDMON_FIELDS(alert::Filling, prefix, text, last_writes, last_written, repair, live_bytes,
+                 are_keys_small);
   ETCDMON_FIELDS(alert::Circumstances, recent_writes, retained_writes, risen_reads, filling,
                  growing, deletion, benchmark_since, backup_since, repair_since, had_slow_disk);
   ETCDMON_FIELDS(alert::LeadingWrites, group, sentence, per_second, before_per_second, has_risen,

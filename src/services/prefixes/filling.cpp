@@ -89,6 +89,8 @@ constexpr std::uint64_t kInUsePercent = 80;
 // Each key needs some more bytes in the file than its key and value have. A compaction frees less
 // than the rest.
 constexpr double kDataPercent = 60;
+// Far enough below that for an estimate from some keys to be trusted.
+constexpr double kLittleDataPercent = 10;
 constexpr std::chrono::seconds kMaxReading{10};
 // Which keys fill a database changes slowly, unless its size or its number of keys shows otherwise.
 constexpr std::chrono::minutes kOldResult{10};
@@ -163,8 +165,9 @@ bool FillingEvidence::is_outdated(const model::ClusterView& view, bool has_resul
   if (now.is_full_ != is_full_) return true;
   if (differs_by_a_tenth(now.keys_, keys_) || differs_by_a_tenth(now.in_use_, in_use_))
     return age >= kBetweenReadings;
-  // A full database accepts only deletions, and a few keys may have had most of the data.
-  const bool is_in_doubt = !has_result || (is_full_ && now.revision_ != revision_);
+  // A few deleted keys may have had most of the data. A full database accepts only deletions.
+  const bool is_in_doubt =
+      !has_result || now.keys_ < keys_ || (is_full_ && now.revision_ != revision_);
   return age >= (is_in_doubt ? Duration(kOldDoubt) : kOldResult);
 }
 
@@ -172,6 +175,8 @@ std::optional<alert::Filling> describe_filling(const LargestPrefix& found, std::
   const auto available = static_cast<double>(in_use);
   const auto total = static_cast<double>(std::max(found.total, found.bytes));
   const bool is_data = total > 0 && total * 100 >= available * kDataPercent;
+  if (total > 0 && total * 100 < available * kLittleDataPercent)
+    return alert::Filling{.are_keys_small = true};
   if (!is_data) return std::nullopt;
   // The sizes are estimated from some keys, so their sum may exceed the file.
   const auto bytes = static_cast<double>(found.bytes) * std::min(1.0, available / total);

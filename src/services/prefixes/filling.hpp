@@ -66,10 +66,11 @@ class FillingEvidence {
 };
 
 /// nullopt: a compaction would free space, since the keys are much smaller than the `in_use` bytes.
+/// If they are only a small part of those, the result says just that.
 std::optional<alert::Filling> describe_filling(const LargestPrefix& found, std::uint64_t in_use);
 
-/// Sends some small reads to a member. nullopt: the keys cannot be read, or old revisions fill the
-/// database.
+/// Sends some small reads to a member. nullopt: the keys cannot be read, or as for
+/// describe_filling().
 Task<std::optional<alert::Filling>> find_filling(etcd::ClusterConnection& connection,
                                                  model::ClusterViewPtr view);
 

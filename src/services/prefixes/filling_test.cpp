@@ -28,12 +28,13 @@ TEST(Filling, NamesThePrefixIfKeysFillTheDatabase) {
        {.keys = 7, .bytes = 50 * kMB, .total = 60 * kMB},
        "Keys without a prefix have about 50 MB of the 62 MB in use, in 7 keys."},
       {"History", {.prefix = "/a/", .keys = 7, .bytes = 20 * kMB, .total = 30 * kMB}, ""},
+      {"DeletedKeys", {.prefix = "/a/", .keys = 7, .bytes = kMB, .total = 2 * kMB}, "small"},
       {"NoKeys", {}, ""},
   };
   for (const auto& [name, found, text] : table) {
     SCOPED_TRACE(name);
     const auto filling = describe_filling(found, 62 * kMB);
-    EXPECT_EQ(filling ? filling->text : "", text);
+    EXPECT_EQ(!filling ? "" : filling->are_keys_small ? "small" : filling->text, text);
   }
 }
 
@@ -87,7 +88,11 @@ TEST(Filling, IsMeasuredAgainWhenItsEvidenceHasChanged) {
     bool is_outdated;
     Database then{};
     bool has_result = true;
-  } table[] = {{"nothing has changed", {.age = 9min, .keys = 990}, false},
+  } table[] = {{"nothing has changed", {.age = 9min, .keys = 1'010}, false},
+               {"a few large keys were deleted before it was full",
+                {.age = 30s, .keys = 990, .is_full = false},
+                true,
+                {.is_full = false}},
                {"it is old", {.age = 10min}, true},
                {"the keys were deleted", {.age = 5s, .keys = 100}, true},
                {"they are being deleted", {.age = 1s, .keys = 100}, false},

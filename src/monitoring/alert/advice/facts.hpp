@@ -81,6 +81,8 @@ struct Filling {
   /// What the monitor does when the database is full. A command replaces the manual steps.
   model::Advice repair{};
   std::int64_t live_bytes = 0;  ///< see SpaceFacts
+  /// The keys were read, and take up only a small part of the space in use.
+  bool are_keys_small = false;
 
   bool operator==(const Filling&) const = default;
 };

@@ -39,6 +39,13 @@ bool says_more(const model::Diagnosis& later, const model::Diagnosis& earlier) {
                     earlier.evidence.size());
 }
 
+// The size of the keys that fill a database is stated in the present tense, for as long as they do.
+bool is_recounted(const model::Diagnosis& later, const model::Diagnosis& earlier) {
+  return later.kind == CauseKind::kDatabase && later.is_confident() &&
+         later.culprit.starts_with(model::culprits::kLiveKeys) &&
+         later.culprit == earlier.culprit && later.text != earlier.text;
+}
+
 // What an alert has counted had a cause of its own, and not the one that is found minutes later.
 bool is_about_present(const model::Alert& alert, WallTime now) {
   const auto* const rule = find_rule(alert.rule);
@@ -171,7 +178,8 @@ void CauseRecorder::found_cause(model::Diagnosis diagnosis, const model::Alert* 
                                !says_more(record.diagnosis, diagnosis);
   // One culprit begins with the other, so the greater one is the more specific.
   auto culprit = std::max(diagnosis.culprit, record.diagnosis.culprit);
-  const bool is_better = is_critical_now || says_more(diagnosis, record.diagnosis);
+  const bool is_better = is_critical_now || says_more(diagnosis, record.diagnosis) ||
+                         is_recounted(diagnosis, record.diagnosis);
   if (is_better || culprit != record.diagnosis.culprit) note_change(entry);
   if (is_better) record.diagnosis = std::move(diagnosis);
   record.diagnosis.culprit = std::move(culprit);

@@ -89,6 +89,18 @@ TEST_F(CauseRecorderTest, RecordsStartAndEndWithTheirOwnTimes) {
   EXPECT_FALSE(recorder_.take_unsaved(at(900s).steady));
 }
 
+TEST_F(CauseRecorderTest, HasTheNewestSizeOfTheKeysThatFillADatabase) {
+  model::Diagnosis keys{.kind = CauseKind::kDatabase,
+                        .text = "/a/ has 20 MB.",
+                        .certainty = model::Certainty::kLikely,
+                        .culprit = "live keys /a/"};
+  run(0s, 20s, keys);
+  keys.text = "/a/ has 26 MB.";
+  run(21s, 22s, keys);
+  EXPECT_EQ(only_record().diagnosis.text, keys.text);
+  EXPECT_EQ(only_record().since, at(0s).wall);
+}
+
 TEST_F(CauseRecorderTest, RemembersTheLastRecordsThatHaveEnded) {
   const auto record_once = [this](Duration from) {
     run(from, from + 10s, disk());

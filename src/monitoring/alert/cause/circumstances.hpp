@@ -37,7 +37,7 @@ struct Circumstances {
   LeadingWrites retained_writes{};
   /// Recorded for `explain` and incidents, as a rise of writes is: set_risen_reads().
   RisenReads risen_reads{};
-  /// The live keys that fill the database: set_filling().
+  /// The live keys that fill the database: set_filling(). is_rewritten(): they are too small to.
   ReportedKeys filling{};
   /// The findings of PrefixGrowth: set_findings().
   std::vector<ReportedKeys> growing{};

@@ -55,6 +55,9 @@ TEST(Diagnosis, NamesTheKeysThatFillTheDatabase) {
   const auto filling = [](Circumstances& known, SteadyTime) {
     known.filling = {"/cache/", "/cache/ has about 900 MB."};
   };
+  const auto small = [](Circumstances& known, SteadyTime) {
+    known.filling.culprit = model::culprits::kOldRevisions;
+  };
   const auto deleted = [](Circumstances& known, SteadyTime) {
     known.deletion = "9,000 keys were deleted.";
   };
@@ -91,6 +94,10 @@ TEST(Diagnosis, NamesTheKeysThatFillTheDatabase) {
       {"live keys", kWell, database(1e9, 5e4), "database likely ",
        "Live keys are filling the database. /cache/ has about 900 MB.", "AlarmNospace", "infra1",
        filling},
+      {"a few large keys were deleted", kWell, database(1e9, 6e5), "database likely ",
+       "Deleted keys and old revisions are filling", "QuotaSteps", "infra1", small},
+      {"very many small keys", kWell, database(1e9, 9e6), "database likely ",
+       "Live keys are filling", "QuotaSteps", "infra1", small},
       {"the counts do not decide", kWell, database(1e9, 5e4), "database likely ",
        "Writes to /users/", "AlarmNospace", "infra1", growing},
       {"free space after a deletion", kWell, database(1e8, 10), "database likely ",

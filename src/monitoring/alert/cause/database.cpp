@@ -81,6 +81,15 @@ Diagnosis find_counted_content(const Measurements& cluster, const Highest& size)
   return database_cause(culprits::kLiveKeys, kLiveKeysFill, evidence, are_revisions_few, written);
 }
 
+// If large keys were deleted, few revisions have most of the data. But each key also needs space
+// beside its name and its value, so very many small ones can fill a database.
+bool has_only_small_keys(const Measurements& cluster, const Highest& size) {
+  constexpr double kMostBesideData = 1'000;
+  const auto keys = cluster.view(size.member).values.get(model::Metric::kKeys);
+  return cluster.circumstances().filling.is_rewritten() && keys &&
+         *keys * kMostBesideData < size.value;
+}
+
 }  // namespace
 
 Diagnosis find_database_content(const Measurements& cluster) {
@@ -112,6 +121,10 @@ Diagnosis find_database_content(const Measurements& cluster) {
     return cause;
   }
   auto counted = size ? find_counted_content(cluster, *size) : Diagnosis();
+  if (counted.culprit.starts_with(culprits::kLiveKeys) && has_only_small_keys(cluster, *size))
+    return database_cause(
+        culprits::kOldRevisions, "Deleted keys and old revisions are filling the database.",
+        "The keys and their current values take up a small part of the space in use", true);
   return counted.is_known() ? counted : find_database_growth(cluster, std::nullopt);
 }
 
