@@ -186,4 +186,15 @@ std::optional<News> news_about(Item item, const Reader& reader, const Policy& po
   return news;
 }
 
+std::optional<SteadyTime> reminder_after(Item item, std::optional<Now> last, const Policy& policy,
+                                         WallTime now) {
+  const auto* const told = item.problem->told;
+  if (told == nullptr || !told->is_shown() || item.alert->reach != Reach::kHere ||
+      item.alert->acknowledged || item.report().stage.severity == model::Severity::kInfo ||
+      !is_present(item, policy, now))
+    return std::nullopt;
+  const bool is_later = last && last->wall > told->at.wall;
+  return (is_later ? *last : told->at).steady + policy.route->repeat_interval;
+}
+
 }  // namespace etcdmon::alert

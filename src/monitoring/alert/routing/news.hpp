@@ -50,4 +50,9 @@ class Timer {
 /// Precondition: its problem is present.
 std::optional<News> news_about(Item item, const Reader& reader, const Policy& policy, Timer& timer);
 
+/// When the reader is reminded of a problem without news; nullopt: never. `last`: the last message
+/// about its group.
+std::optional<SteadyTime> reminder_after(Item item, std::optional<Now> last, const Policy& policy,
+                                         WallTime now);
+
 }  // namespace etcdmon::alert

@@ -29,17 +29,6 @@ std::optional<Now> last_message(std::span<const RoutedProblem> problems, const G
   return last;
 }
 
-std::optional<SteadyTime> reminder_after(Item item, std::optional<Now> last, const Policy& policy,
-                                         WallTime now) {
-  const auto* const told = item.problem->told;
-  if (told == nullptr || !told->is_shown() || item.alert->reach != Reach::kHere ||
-      item.alert->acknowledged || item.report().stage.severity == model::Severity::kInfo ||
-      !is_present(item, policy, now))
-    return std::nullopt;
-  const bool is_later = last && last->wall > told->at.wall;
-  return (is_later ? *last : told->at).steady + policy.route->repeat_interval;
-}
-
 bool waits(const Differences& difference, std::optional<Now> last, const Policy& policy,
            Timer& timer) {
   if (difference.is_urgent) return false;
