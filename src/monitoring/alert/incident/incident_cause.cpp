@@ -40,6 +40,24 @@ std::optional<WallTime> end_of_problem(const model::Incident& incident) {
   return has_regained_quorum ? outages->ended.back().until : incident.ended_at;
 }
 
+// An outage that has returned has a cause of its own, and the status names that one. The alert of
+// another member may report it this time.
+std::vector<RecordedCause> of_present_outage(const model::Incident& incident,
+                                             std::span<const RecordedCause> records) {
+  const auto& effect = incident.effect;
+  const auto& outages = incident.outages;
+  const bool has_returned = outages && outages->ongoing_since && !outages->ended.empty();
+  std::vector<RecordedCause> present;
+  for (const auto& record : records) {
+    if (is_of_earlier_outage(record, incident)) continue;
+    auto& alerts = present.emplace_back(record).alerts;
+    if (has_returned && std::ranges::find_first_of(alerts, incident.alerts) != alerts.end() &&
+        can_produce(record.diagnosis.key(), effect.rule, effect.subject))
+      alerts.push_back(fingerprint(incident.cluster, effect.rule, effect.subject));
+  }
+  return present;
+}
+
 }  // namespace
 
 std::optional<RecordedCause> recorded_cause_of(const model::Incident& incident,
@@ -86,11 +104,7 @@ bool is_of_earlier_outage(const RecordedCause& cause, const model::Incident& inc
 model::IncidentAnalysis analysis_of(const model::Incident& incident, const model::Alert* first,
                                     std::span<const RecordedCause> records,
                                     WallTime complete_since) {
-  // An outage that has returned has a cause of its own, and the status names that one.
-  std::vector<RecordedCause> current;
-  std::ranges::copy_if(records, std::back_inserter(current), [&incident](const RecordedCause& one) {
-    return !is_of_earlier_outage(one, incident);
-  });
+  const auto current = of_present_outage(incident, records);
   auto record = recorded_cause_of(incident, current, complete_since);
   if (record && !is_of_earlier_outage(*record, incident)) {
     return {.cause = std::move(record->diagnosis),

@@ -168,6 +168,7 @@ TEST(IncidentCause, OfADatabaseThatFillsAgainIsTheNewOne) {
   incident.effect.subject = "m1";
   // Whichever member is full first raises the alarm.
   const auto alarm = [](const char* on) { return fingerprint("ledger", "AlarmNospace", on); };
+  incident.alerts = {alarm("m1"), alarm("m2")};
   std::vector records{
       cause_record(CauseKind::kDatabase, Certainty::kLikely, 0s, 1min, alarm("m1")),
       cause_record(CauseKind::kDatabase, Certainty::kLikely, 3min, {}, alarm("m2"))};

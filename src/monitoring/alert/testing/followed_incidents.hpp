@@ -18,6 +18,7 @@ class FollowedIncidents : public IncidentBook {
   /// The alert has an event.
   const IncidentRecord& put(const model::Alert& alert, Now now) {
     model::AlertEvent event{.alert = alert};
+    event.alert.state = model::AlertState::kFiring;
     step({&event, 1}, {}, now);
     return *of(alert.id);
   }
