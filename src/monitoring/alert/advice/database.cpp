@@ -93,12 +93,14 @@ Advice with_prevention(Advice step, const AdviceFacts& facts, bool is_full) {
   if (facts.space.has_free_file && facts.filling.prefix.empty() &&
       !facts.filling.last_writes.empty())
     step.text += " " + facts.filling.last_writes;
+  // A compaction keeps them, so it would prevent nothing.
+  const bool has_live_keys = !facts.filling.prefix.empty() || facts.has_few_old_revisions;
   // A pod ends by a write, but a binding by a deletion, which a full database still accepts.
   if (facts.run_by->is_kubernetes && is_full) {
     step.then =
         "To stop an application that writes too much, save and delete its RoleBinding or "
         "ClusterRoleBinding.";
-  } else if (facts.never_compacted && !facts.run_by->is_kubernetes &&
+  } else if (facts.never_compacted && !has_live_keys && !facts.run_by->is_kubernetes &&
              !facts.run_by->sets_auto_compaction) {
     step.then = fmt::format("To prevent it, set {}.", kAutoCompaction);
   } else if (step.touches.starts_with(kSpaceTouches)) {

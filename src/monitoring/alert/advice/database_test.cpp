@@ -133,6 +133,14 @@ TEST(AutoCompaction, IsAdvisedWithItsMode) {
   }
 }
 
+TEST(AutoCompaction, IsNotAdvisedAgainstLiveKeys) {
+  AdvisedCluster cluster;
+  cluster.facts.never_compacted = true;
+  cluster.facts.filling.prefix = "/cache/";
+  EXPECT_THAT(cluster.advice("AlarmNospace", "s1").then,
+              testing::HasSubstr("delete keys or raise"));
+}
+
 TEST(CorruptAlarm, WithoutAMemberSaysWhenToDisarmIt) {
   const auto step = AdvisedCluster().advice("AlarmCorrupt");
   EXPECT_THAT(step.text, testing::StartsWith("Do not disarm the alarm yet."));
