@@ -184,6 +184,17 @@ TEST_F(RememberedProblems, HaveANextStepBeforeTheyAreProvenAgain) {
   }
 }
 
+TEST_F(RememberedProblems, EndWithOneLeaderChangeInEachOutput) {
+  lose_quorum();
+  watch(15s);
+  restart(20s);
+  watch(60s);
+  recover();
+  watch(15s);
+  EXPECT_EQ(count(EventKind::kLeaderChanged), 1);
+  EXPECT_EQ(view_->assessment.leader.changes, 1U);
+}
+
 TEST_F(RememberedProblems, KeepTheirStartWhileTheirAlertIsPending) {
   cluster_["s3"].mode = Mode::kDead;
   watch(10s);

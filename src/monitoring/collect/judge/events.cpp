@@ -163,8 +163,12 @@ void add_leader_events(const JudgeInput& input, const model::LeaderAssessment& l
                      ? "The cluster has no leader."
                      : fmt::format("The cluster has no leader: {}.", memory.loss_reason));
   }
-  // The first leader after a restart of the monitor is no change, but it ends a reported loss.
-  if (reported.leader_lost && leader.leader && leader.changes == 0 && memory.since == input.now) {
+  // The first leader after a restart of the monitor may be the old one, but it ends a reported
+  // loss.
+  const bool is_first =
+      memory.since == input.now && (leader.changes == 0 || leader.history.back().from.none());
+  if (reported.leader_lost && leader.leader && is_first) {
+    reported.leader_changes = leader.changes;
     recorder.add(
         EventKind::kLeaderChanged, Severity::kInfo, *leader.leader, leader.name,
         fmt::format("The cluster has a leader again: {} (term {}).", leader.name, leader.term));

@@ -153,8 +153,10 @@ void accept_leader(const JudgeInput& input, std::span<const MemberMemory> member
   const bool ends_outage =
       memory.outage_at && input.now - *memory.outage_at <= 2 * input.pulse_interval();
   if (memory.last.none()) {
-    // The first known leader is not a change. Its start is known only if there was no leader
-    // before.
+    // The first known leader is a change only if it ends an outage. Its start is known only if
+    // there was no leader before.
+    if (ends_outage)
+      record(memory, {MemberId{}, winner.id, winner.term, at.wall, at.steady, {}, ends_outage});
     if (memory.leaderless_since) memory.since_wall = at.wall;
     memory.since = input.now;
     memory.term = winner.term;
