@@ -36,7 +36,7 @@ class KnownFaults(unittest.TestCase):
         for entry in FAULTS["check"]:
             self.assertTrue((ROOT / f"tests/data/stories/{entry['story']}.gz").exists(), entry["story"])
 
-    def test_the_list_only_shrinks(self):
+    def test_the_number_of_entries_equals_the_recorded_count(self):
         self.assertEqual(len(ENTRIES), ENTRY_COUNT)
 
     def test_the_manual_lists_what_users_see(self):
