@@ -74,7 +74,7 @@ test-all: have-test  ## Run all but the nightly tests, as root, with etcd 3.4 an
 coverage: have-test  ## Line coverage of src/; fails below 80 %
 	scripts/test/coverage.sh 80
 
-lint:  ## Layers, coroutines, sizes, words, shell, Python, TypeScript and format
+lint:  ## Layers, coroutines, errors, sizes, words, shell, Python, TypeScript and format
 	scripts/lint/lint.sh
 
 fmt:  ## Format the C++ files

@@ -15,6 +15,7 @@ RULES = {
     "layers": {"layer", "detail", "evaluation", "records", "heavy-header", "relative", "layers-file", "system-header", "platform"},
     "coroutines": {"await-with-lambda", "await-with-aggregate", "lambda-coroutine", "await-in-condition",
                    "await-in-list", "await-in-range-for", "two-awaits", "detached", "catch-all", "timer-race", "sleep-in-unit-test"},
+    "errors": {"message-search"},
     "sizes": {"header-size", "source-size", "function-size", "parameters", "members", "opening-line", "pragma-once", "name"},
     "words": {"machine-path", "registry-host", "promise", "merge-mark"},
 }
@@ -60,6 +61,10 @@ class Samples(unittest.TestCase):
     def test_coroutines(self):
         self.check_bad("coroutines")
         self.check_good("coroutines")
+
+    def test_errors(self):
+        self.check_bad("errors")
+        self.check_good("errors")
 
     def test_sizes(self):
         self.check_bad("sizes")

@@ -1,0 +1,1 @@
+TEST(Wording, IsChecked) { EXPECT_TRUE(error.message.starts_with("cannot read")); }
