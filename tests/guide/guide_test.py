@@ -25,6 +25,7 @@ from rig.monitor import start_postgres
 from rig.waiting import Repeating
 
 MAX_PAGES, MAX_WORDS = 23, 20_000
+MAX_UPGRADE_WORDS = 500
 SCENARIOS = {}
 # The monitor chooses among the healthy followers.
 BACKUP_SOURCE = r"(?<=B from )etcd[23]"
@@ -351,6 +352,8 @@ def check_limits():
     words = sum(len(path.read_text(encoding="utf-8").split()) for path in paths)
     print(f"{len(paths)} pages, {words} words")
     assert len(paths) <= MAX_PAGES and words <= MAX_WORDS, f"the guide may have {MAX_PAGES} pages and {MAX_WORDS} words: move details to docs/reference"
+    upgrade = (ROOT / "docs/reference/upgrade.md").read_text(encoding="utf-8")
+    assert len(upgrade.split()) < MAX_UPGRADE_WORDS, "upgrade.md is too long: the steps of a release belong in CHANGELOG.md"
     followed = sorted(path for _, own in SCENARIOS.values() for path in own)
     assert followed == sorted(path for path in [ROOT / "README.md", *paths] if Page(path).unshown()), "each page with examples needs one scenario"
     registered = re.findall(r"\w+", " ".join(re.findall(r"foreach\(scenario (.*)\)", Path(__file__).with_name("CMakeLists.txt").read_text())))
