@@ -31,7 +31,7 @@ NUMBERS = {
     "burst": (burst.measure, "how long 5 000 alerts that begin at once hold the event loop"),
     "growth": (growth.measure, "what 10 and 100 times as many clusters, alerts and dashboards cost"),
     "scraping": (scraping.measure, "CPU of a scrape, against Prometheus"),
-    "cost_to_etcd": (cost_to_etcd.measure, "what all requests add to an idle etcd, beside the previous release and Prometheus"),
+    "cost_to_etcd": (cost_to_etcd.measure, "what all requests add to an idle etcd, beside Prometheus"),
     "sampling": (sampling.measure, "what sampling the writes costs the member that is read"),
     "history": (history.measure, "what a thousand members cost in SQLite, PostgreSQL and TimescaleDB; questions"),
     "parse": (parse.measure, "reading a page, hot"),
