@@ -50,6 +50,8 @@ TEST_P(ExplainTls, InPlainWords) {
   EXPECT_THAT(error.message, testing::StartsWith("connect a:1: "));
   EXPECT_THAT(error.message, HasSubstr(GetParam().want));
   EXPECT_EQ(error.cause, GetParam().cause);
+  const bool names_certificate = error.message.find("certificate") != std::string::npos;
+  EXPECT_EQ(error.reason, names_certificate ? ErrorReason::kCertificate : ErrorReason::kNone);
 }
 
 INSTANTIATE_TEST_SUITE_P(
