@@ -12,7 +12,7 @@ namespace {
 // In the order of RejectionReason.
 constexpr auto kRejectionReasons = std::to_array<std::string_view>(
     {"wrong user name or password", "invalid or expired token", "permission denied",
-     "compacted or future revision", "invalid request or no login"});
+     "compacted or future revision", "lease not found", "invalid request or no login"});
 
 }  // namespace
 
@@ -23,6 +23,7 @@ std::string_view describe(RejectionReason reason) {
 RejectionReason Rejections::Kind::reason() const {
   if (code == "Unauthenticated") return RejectionReason::kToken;
   if (code == "PermissionDenied") return RejectionReason::kPermission;
+  if (code == "NotFound") return RejectionReason::kLease;
   if (code == "OutOfRange" && method != "LeaseGrant") return RejectionReason::kRevision;
   return method == "Authenticate" ? RejectionReason::kPassword : RejectionReason::kInvalid;
 }
@@ -48,6 +49,13 @@ void Rejections::add(const Rejections& other) {
 double Rejections::per_second() const {
   double sum = 0;
   for (const auto& kind : kinds) sum += kind.per_second;
+  return sum;
+}
+
+double Rejections::count(double window) const {
+  double sum = 0;
+  // The rates of a monitor that has just started cover less than the window.
+  for (const auto& kind : kinds) sum += std::min(kind.total, kind.per_second * window);
   return sum;
 }
 

@@ -18,13 +18,14 @@ enum class RejectionReason : std::uint8_t {
   kToken,       ///< Unauthenticated
   kPermission,  ///< PermissionDenied
   kRevision,    ///< OutOfRange, except for the TTL of a lease
+  kLease,       ///< NotFound of a write
   kInvalid,     ///< any other: the request has no token, or is too large, for example
 };
 std::string_view describe(RejectionReason reason);  ///< "wrong user name or password"
 
-/// A wrong password, a missing permission or a compacted revision is not a failure of etcd, so it
-/// counts neither for the error ratio nor for the objectives. The application that gets such
-/// answers may still be down.
+/// A wrong password, a missing permission or a lost lease is not a failure of etcd, so it counts
+/// neither for the error ratio nor for the objectives. The application that gets such answers may
+/// still be down.
 ///
 /// These are the rejections of one member's clients, without those of the monitor, or the sum of
 /// several members. Rates cover NowWindows::rates.
@@ -46,6 +47,8 @@ struct Rejections {
   /// Adds another member, unless its rates are unknown. The most frequent kind then comes first.
   void add(const Rejections& other);
   double per_second() const;
+  /// How many the rates stand for. `window`: NowWindows::rates, in seconds.
+  double count(double window) const;
   /// Of the answers, 0 to 1.
   double share() const;
   /// The reason to look into first.

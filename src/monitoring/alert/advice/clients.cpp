@@ -42,6 +42,9 @@ std::string_view remedy_for_rejections(model::RejectionReason reason) {
     case kRevision:
       return "Find the client that keeps asking for a revision that etcd does not have, and "
              "restart it. If it needs old revisions, keep more history between compactions.";
+    case kLease:
+      return "Find the client that keeps writing with an expired or revoked lease, and restart it "
+             "so that it gets a new one. Its log has \"requested lease not found\".";
     case kInvalid:
       break;
   }

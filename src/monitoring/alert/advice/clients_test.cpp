@@ -61,6 +61,7 @@ TEST(RejectedClient, IsFoundByTheReasonOfItsRejections) {
       {{{"PermissionDenied", "Txn", 0, 7}, {"InvalidArgument", "Authenticate", 0, 1}},
        "Grant the missing permission"},
       {{{"OutOfRange", "Range", 0, 7}}, "a revision that etcd does not have"},
+      {{{"NotFound", "Put", 0, 7}}, "an expired or revoked lease"},
       {{{"OutOfRange", "LeaseGrant", 0, 7}}, "Check the logs of the applications"}};
   for (const auto& [kinds, expected] : table) {
     AdvisedCluster cluster;

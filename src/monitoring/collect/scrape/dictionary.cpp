@@ -126,6 +126,15 @@ constexpr auto kNamedMethods = std::to_array<std::string_view>({"",
                                                                 "Alarm",
                                                                 "MemberList"});
 
+// Operators and their tools call these, and see the answer themselves. Many use an error to find
+// something out: whether a user exists, a learner has caught up, or HashKV is permitted.
+bool is_administration(std::string_view method) {
+  if (method == "Authenticate" || method == "MemberList") return false;
+  static constexpr auto kBeginnings = std::to_array<std::string_view>(
+      {"Auth", "User", "Role", "Member", "MoveLeader", "Hash", "Defragment", "Downgrade"});
+  return std::ranges::any_of(kBeginnings, [method](auto each) { return method.starts_with(each); });
+}
+
 // kOk: it is not the code of a rejection.
 ErrorCode rejection_of_code(std::string_view code) {
   const auto* const found = std::ranges::find(
@@ -148,7 +157,8 @@ bool set_grpc_group(const Labels& labels, Meaning& out) {
   } else if (out.family == kGrpcStarted) {
     out.group = group_of_method(*method);
   } else {
-    const auto code = labels.find("grpc_code").value_or("");
+    auto code = labels.find("grpc_code").value_or("");
+    if (is_normal_answer(*method, code)) code = "OK";
     out.group = group_of_code(code);
     out.rejection = rejection_of_code(code);
     if (out.rejection != ErrorCode::kOk) out.also = Group::kRejected;
@@ -191,6 +201,20 @@ Group group_of_method(std::string_view method) {
   if (method == "Txn") return Group::kTxn;
   if (method.starts_with("Lease")) return Group::kLease;
   return method == "Authenticate" ? Group::kLogin : Group::kOther;
+}
+
+bool is_normal_answer(std::string_view method, std::string_view code) {
+  // A write names a lease that has ended. Revoking such a lease is how clients clean up.
+  if (code == "NotFound") return method != "Put" && method != "Txn";
+  // Another client has already compacted the revision.
+  if (code == "OutOfRange" && method == "Compact") return true;
+  // The lease with this ID exists; authentication is off, so the client continues without a token.
+  if (code == "FailedPrecondition" && (method == "LeaseGrant" || method == "Authenticate"))
+    return true;
+  // Unknown: etcd does not translate some errors of these methods into a code.
+  return (code == "InvalidArgument" || code == "OutOfRange" || code == "FailedPrecondition" ||
+          code == "Unknown") &&
+         is_administration(method);
 }
 
 std::string_view name_of_method(std::uint8_t method) {

@@ -58,7 +58,7 @@ enum class Group : std::uint8_t {
   kLogin,  ///< metrics count it with kOther
   kOther,
   // Ended requests (Family::kGrpcHandled).
-  kSucceeded,  ///< or refused because of the request itself, as with NotFound
+  kSucceeded,  ///< or rejected because of the request itself
   kCancelled,  ///< the client gave up
   kDeadlineExceeded,
   kUnavailable,
@@ -82,10 +82,13 @@ Group group_of_method(std::string_view method);
 std::string_view name_of_method(std::uint8_t method);
 std::uint8_t number_of_method(std::string_view method);
 
-/// See model::Rejections. NotFound is not among them: it is the usual answer for an expired lease.
-inline constexpr std::array kRejectionCodes{ErrorCode::kInvalidArgument,
-                                            ErrorCode::kUnauthenticated,
-                                            ErrorCode::kPermissionDenied, ErrorCode::kOutOfRange};
+/// See model::Rejections. They are no rejections where is_normal_answer() is true.
+inline constexpr std::array kRejectionCodes{
+    ErrorCode::kInvalidArgument, ErrorCode::kUnauthenticated, ErrorCode::kPermissionDenied,
+    ErrorCode::kOutOfRange, ErrorCode::kNotFound};
+/// True for an error that does not keep any application from working, so that it counts as a
+/// success. `code`: its name in gRPC.
+bool is_normal_answer(std::string_view method, std::string_view code);
 
 /// The metric that a group of requests counts for.
 struct GroupMetric {

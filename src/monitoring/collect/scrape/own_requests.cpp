@@ -58,6 +58,7 @@ void OwnRequests::on_started(std::string_view path) {
 void OwnRequests::on_ended(std::string_view path, bool sent, std::optional<ErrorCode> error) {
   count_open(open_, path, UINT32_MAX);  // minus one
   if (!sent) return;
+  if (error && is_normal_answer(method_in_path(path), etcdmon::name_of(*error))) error.reset();
   if (error) rejections_.on_own_error(method_in_path(path), *error);
   const auto group = group_of_path(path);
   ++ended_.at(index_of_group(kMethodGroups, group));

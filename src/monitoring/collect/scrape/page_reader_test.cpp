@@ -302,7 +302,11 @@ INSTANTIATE_TEST_SUITE_P(
         MeaningCase{"HandledNotFound",
                     "grpc_server_handled_total{grpc_code=\"NotFound\",grpc_method=\"Put\",grpc_"
                     "service=\"etcdserverpb.KV\",grpc_type=\"unary\"} 3",
-                    Meaning{.family = Family::kGrpcHandled, .group = Group::kSucceeded}},
+                    Meaning{.family = Family::kGrpcHandled,
+                            .group = Group::kSucceeded,
+                            .also = Group::kRejected,
+                            .method = 3 /* Put */,
+                            .rejection = ErrorCode::kNotFound}},
         MeaningCase{"HandledUnavailable",
                     "grpc_server_handled_total{grpc_code=\"Unavailable\",grpc_method=\"Put\",grpc_"
                     "service=\"etcdserverpb.KV\",grpc_type=\"unary\"} 3",

@@ -99,6 +99,63 @@ TEST_F(RejectedRequests, KeepTheirTotalsWhenEtcdRestarts) {
   EXPECT_EQ(member_.metrics().facts()->rejections->answers_per_second, std::nullopt);
 }
 
+TEST_F(RejectedRequests, AreNotExtrapolatedFromTheFirstPages) {
+  member_.calls("Range", 8, "PermissionDenied");
+  member_.scrape();
+  EXPECT_DOUBLE_EQ(member_.metrics().facts()->rejections->count(30), 8);
+  for (int i = 0; i < 3; ++i) member_.scrape();
+  EXPECT_EQ(member_.metrics().facts()->rejections->count(30), 0);
+}
+
+TEST(EtcdErrors, AreNormalRejectedOrFailed) {
+  enum Outcome { kNormal, kRejected, kFailed };
+  const struct {
+    const char* error;
+    const char* method;
+    ErrorCode code;
+    Outcome outcome;
+  } table[] = {
+      {"a write with a lost lease", "Put", ErrorCode::kNotFound, kRejected},
+      {"the same in a transaction", "Txn", ErrorCode::kNotFound, kRejected},
+      {"revoking an expired lease", "LeaseRevoke", ErrorCode::kNotFound, kNormal},
+      {"the lease exists", "LeaseGrant", ErrorCode::kFailedPrecondition, kNormal},
+      {"the TTL is too large", "LeaseGrant", ErrorCode::kOutOfRange, kRejected},
+      {"compacted twice", "Compact", ErrorCode::kOutOfRange, kNormal},
+      {"a compacted revision", "Range", ErrorCode::kOutOfRange, kRejected},
+      {"authentication is off", "Authenticate", ErrorCode::kFailedPrecondition, kNormal},
+      {"a wrong password", "Authenticate", ErrorCode::kInvalidArgument, kRejected},
+      {"the user exists", "UserAdd", ErrorCode::kFailedPrecondition, kNormal},
+      {"the learner is behind", "MemberPromote", ErrorCode::kFailedPrecondition, kNormal},
+      {"the member is gone", "MemberRemove", ErrorCode::kNotFound, kNormal},
+      {"no quorum for a new member", "MemberAdd", ErrorCode::kUnavailable, kFailed},
+      {"a test of the root role", "HashKV", ErrorCode::kOutOfRange, kNormal},
+      {"the same without that role", "HashKV", ErrorCode::kUnknown, kNormal},
+      {"sent to a learner", "Put", ErrorCode::kFailedPrecondition, kFailed},
+      {"too many requests", "Put", ErrorCode::kUnknown, kFailed},
+  };
+  for (const auto& row : table) {
+    for (const bool is_own : {false, true}) {
+      SCOPED_TRACE(fmt::format("{}{}", row.error, is_own ? ", of the monitor" : ""));
+      const std::string code(etcdmon::name_of(row.code));
+      test::ScriptedMember member;
+      member.calls("Range", 0);
+      member.calls(row.method, 0, code);
+      member.scrape();
+      member.calls("Range", 3);
+      member.calls(row.method, 1, code);
+      if (is_own) {
+        const auto path = std::string("/service/") + row.method;
+        member.metrics().own_requests()->on_started(path);
+        member.metrics().own_requests()->on_ended(path, true, row.code);
+      }
+      member.scrape();
+      const auto share = [&](Outcome of) { return row.outcome == of && !is_own ? 0.25 : 0; };
+      EXPECT_EQ(member.get(model::Metric::kRejectedRatio), share(kRejected));
+      EXPECT_EQ(member.get(model::Metric::kErrorRatio), share(kFailed));
+    }
+  }
+}
+
 TEST(RejectedLogins, AreReadFromThePageOfEveryVersion) {
   for (const auto* const version : {"3.4.23", "3.5.16", "3.5.30", "3.6.14", "3.7.1"}) {
     const auto page = test_pages::load(version);

@@ -75,7 +75,7 @@ void write_rejected(JsonWriter& json, const ClusterView& view) {
       all.add(*page->rejections);
   }
   json.member("rejections_matter",
-              all.per_second() * seconds(view.metrics.windows.rates) >= model::kFewRequests);
+              all.count(seconds(view.metrics.windows.rates)) >= model::kFewRequests);
   json.key("rejected");
   if (!all.answers_per_second) {
     json.null();
