@@ -141,6 +141,24 @@ class Doctor(MonitorCase):
         self.start_answering_monitor()
         self.expect(1, "ok +channels", "FAILED +backups .* the example key")
 
+    def test_its_requests_do_not_count_as_those_of_clients(self):
+        for words in ("user add root:secret", "user grant-role root root", "user add watcher:secret", "role add watcher",
+                      "role grant-permission watcher read health", "user grant-role watcher watcher", "auth enable"):
+            self.ctl(*words.split())
+        self.configure({"user": "watcher", "password": "secret"}, alerts=self.alerts, monitoring={"metrics_interval": "1s"})
+        self.start_answering_monitor()
+
+        def counted(name):
+            lines = self.command("api", "/metrics").stdout.splitlines()
+            return sum(float(line.split()[-1]) for line in lines if line.startswith(f"etcdmon_member_{name}_total"))
+
+        self.wait("the first pages", lambda: self.api("metrics/current")["rejected"] is not None)
+        self.assertIn("etcd allows monitoring", self.command("doctor").stdout)
+        # A later page has this write, and so the requests before it.
+        self.ctl("--user=root:secret", "put", "key", "value")
+        self.wait("the next page", lambda: counted("write_requests"))
+        self.assertEqual(counted("rejected_requests"), 0)
+
     def test_logins(self):
         for words in ("user add root:secret", "user grant-role root root", "user add watcher:secret", "role add watcher",
                       "role grant-permission watcher read health", "user grant-role watcher watcher", "auth enable"):

@@ -361,7 +361,7 @@ Result<void> Daemon::start_api(api::StandbyClients clients) {
                                                           .digests = digests_,
                                                           .config_file = invocations_->config_file,
                                                           .access = *access_,
-                                                          .views = *clusters_,
+                                                          .clusters = *clusters_,
                                                           .resolver = clusters_->resolver(),
                                                           .notifications = *notifications_,
                                                           .history = *history_});

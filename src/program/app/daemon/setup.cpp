@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "app/daemon/cluster_access.hpp"
+#include "app/daemon/monitored_clusters.hpp"
 #include "app/notifications.hpp"
 #include "async/timeout.hpp"
 #include "async/when_all.hpp"
@@ -19,6 +20,7 @@
 #include "etcd/endpoint_connection.hpp"
 #include "etcd/kv.hpp"
 #include "etcd/permissions.hpp"
+#include "etcd/watch_observer.hpp"
 #include "net/proxy_variable.hpp"
 #include "os/process.hpp"
 #include "store/history/history_recorder.hpp"
@@ -166,16 +168,16 @@ Task<> test_features(etcd::EndpointConnection& link, EnabledFeatures enabled,
 }
 
 // A voter that responds, since a learner rejects most calls.
-net::Endpoint endpoint_to_test(const etcd::ClusterConnectionOptions& options,
-                               const model::ClusterViewPtr& view) {
+std::pair<net::Endpoint, MemberId> member_to_test(const etcd::ClusterConnectionOptions& options,
+                                                  const model::ClusterViewPtr& view) {
   const auto count = view ? view->assessment.members.size() : 0;
   for (std::size_t i = 0; i < count && i < view->observation.members.size(); ++i) {
     const auto& member = view->assessment.members[i];
     if (!member.voter || !member.state.responds()) continue;
     const auto endpoint = net::parse_endpoint(view->observation.members[i].endpoint);
-    if (endpoint && (!endpoint->tls || options.tls)) return *endpoint;
+    if (endpoint && (!endpoint->tls || options.tls)) return {*endpoint, member.id};
   }
-  return options.endpoints.front();
+  return {options.endpoints.front(), MemberId{}};
 }
 
 template <class T>
@@ -251,10 +253,12 @@ Task<Result<std::vector<FeaturePermission>>> SetupCheck::permissions(std::string
       *std::ranges::find(parts_.settings.clusters, cluster, &ClusterSettings::name);
   auto enabled = enabled_features(parts_.settings, configured);
   const auto executor = co_await async::this_executor();
-  etcd::EndpointConnection link(executor, parts_.resolver,
-                                {endpoint_to_test(*options, parts_.views.view(cluster)),
-                                 options->tls, options->dial_timeout, nullptr},
-                                Logger{});
+  const auto [endpoint, member] = member_to_test(*options, parts_.clusters.view(cluster));
+  etcd::EndpointConnectionOptions to_member{endpoint, options->tls, options->dial_timeout, nullptr};
+  // etcd rejects some of these calls on purpose, which must not look like a client's problem.
+  if (auto* const monitor = parts_.clusters.find(cluster); monitor != nullptr && !member.none())
+    to_member.observer = monitor->own_load_observer(member);
+  etcd::EndpointConnection link(executor, parts_.resolver, std::move(to_member), Logger{});
   std::vector<FeaturePermission> features;
   co_await async::with_cleanup(test_features(link, std::move(enabled), features), link.close());
   co_return features;

@@ -6,7 +6,6 @@
 
 #include "api/rest/setup.hpp"
 #include "app/load_settings.hpp"
-#include "interfaces/view_source.hpp"
 #include "net/resolver.hpp"
 
 namespace etcdmon::store {
@@ -16,6 +15,7 @@ class HistoryRecorder;
 namespace etcdmon::app {
 
 class ClusterAccess;
+class MonitoredClusters;
 class Notifications;
 
 /// Threads:  the loop only.
@@ -27,7 +27,7 @@ class SetupCheck final : public api::SetupService {
     const std::vector<ConfigDigest>& digests;  ///< of `settings`
     std::string config_file;
     const ClusterAccess& access;
-    const interfaces::ViewSource& views;
+    MonitoredClusters& clusters;
     net::Resolver& resolver;
     Notifications& notifications;
     store::HistoryRecorder& history;
