@@ -93,6 +93,9 @@ set_tests_properties(Doctor PROPERTIES LABELS e2e TIMEOUT 300)
 add_test(NAME RejectedClient COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/rejected_client_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(RejectedClient PROPERTIES LABELS e2e TIMEOUT 300)
 
+add_test(NAME MemberChanges COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/member_changes_test.py $<TARGET_FILE:etcd-monitor>)
+set_tests_properties(MemberChanges PROPERTIES LABELS nightly TIMEOUT 300)
+
 add_test(NAME TeamChannels COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/team_channels_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(TeamChannels PROPERTIES LABELS e2e TIMEOUT 400)
 

@@ -5,6 +5,7 @@
 
 #include "async/when_all.hpp"
 #include "collect/discovery.hpp"
+#include "collect/judge/durations.hpp"
 #include "collect/request_counter.hpp"
 #include "collect/schedule.hpp"
 #include "distribution/distribution.hpp"
@@ -94,6 +95,9 @@ void Collector::start(std::function<void(Urgency)> on_change) {
   };
   context_.seen = [this](const std::string& url, MemberId member) {
     membership_.on_seen(url, member);
+  };
+  context_.balances_requests = [this](const std::string& url) {
+    membership_.on_balanced_requests(url);
   };
   context_.path_checked = [this] { check_peer_ports_if_due(); };
   if (!context_.options.discovery_srv.empty()) scope_.spawn("discovery", discover());
@@ -217,6 +221,10 @@ void Collector::follow_up() {
   const bool in_doubt = is_quorum_in_doubt();
   // Before the reads in doubt: it needs a read of its own, and a member runs one at a time.
   if (member_list_.is_due(watches)) scope_.spawn("member list", check_members(steady_clock::now()));
+  // Busy clusters have such entries all the time, so this follows the budget of additional probes.
+  const auto leader = member_list_.take_leader_to_ask(watches, context_.write_probes);
+  if (leader && schedule_.probe_budget().rate() > 0 && !schedule_.pace().is_overloaded())
+    scope_.spawn("leader's member list", leader, leader->read_local_members(kLateAnswer));
   for (const auto& watch : watches) {
     // The read of the health check may have gone to another member behind a load balancer.
     const bool was_missed = health_checks_.last_end && awaits_first_read(watch->facts());

@@ -138,6 +138,19 @@ Result<MemberConnection::Ptr> MemberConnection::open_another(const std::string& 
   return closing_.emplace_back(make(std::move(endpoint), std::move(chain)));
 }
 
+void MemberConnection::on_answer(MemberId member) {
+  const auto before = std::exchange(answered_by_, member);
+  if (!before.none() && before != member) context_.balances_requests(url());
+}
+
+Task<std::optional<Error>> MemberConnection::error_of_name(Deadline deadline) {
+  const auto endpoint = endpoint_of(url());
+  if (!endpoint) co_return std::nullopt;
+  const auto found = co_await context_.resolver.resolve(endpoint->host, endpoint->port, deadline);
+  if (found || found.error().cause != Cause::kDns) co_return std::nullopt;
+  co_return found.error();
+}
+
 bool MemberConnection::awaits_handshake(const Error& error) const {
   return error.cause == Cause::kTimeout && facts_.connection.connects == 0 &&
          (was_queued_ || net::are_handshakes_busy());
@@ -159,6 +172,7 @@ void MemberConnection::update_facts(const etcd::ConnectionEvent& event) {
       facts.state = State::kUp;
       facts.last_up = event.at;
       facts.failures = 0;
+      answered_by_ = {};
       ++facts.connects;
       make_usual();
       break;

@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -42,6 +43,10 @@ class MemberConnection {
   /// Keeps the present connection if its URL is among `urls`.
   void set_urls(std::vector<std::string> urls);
   void try_next_url();
+  /// This member has answered on the present connection.
+  void on_answer(MemberId member);
+  /// Looks up the host of url(). nullopt: it resolves, or is an IP address.
+  Task<std::optional<Error>> error_of_name(Deadline deadline);
   /// True if the first connection has had to wait for the monitor's other TLS handshakes, so that
   /// this error says nothing about the member.
   bool awaits_handshake(const Error& error) const;
@@ -77,6 +82,7 @@ class MemberConnection {
   std::shared_ptr<etcd::CallObserver> observer_;
   Ptr current_;
   std::vector<Ptr> closing_;  ///< also those of open_another()
+  MemberId answered_by_;      ///< last, on the present connection
   bool closed_ = false;
   bool was_queued_ = false;  ///< handshakes were busy when the last attempt failed
 };

@@ -23,7 +23,36 @@ Task<> read_since(WatchPtr watch, SteadyTime since) {
   if (!done && watch->answering()) co_await watch->linearizable_read();
 }
 
+// Before etcd 3.6, a member that was added and does not run appears on the pages only with the
+// messages that the leader fails to send to it. A removed member stays there in the same way.
+bool is_unlisted_recipient(const model::MembershipFacts& list,
+                           const model::MetricsFacts::Peer& peer) {
+  return peer.sent_failures_total > 0 && !is_listed(list, peer.id);
+}
+
 }  // namespace
+
+bool OtherLogEntries::has_new(const model::StatusSample& leader, std::uint64_t write_probes) {
+  const auto now = static_cast<std::int64_t>(leader.raft_applied_index) - leader.revision;
+  const auto added = now - std::exchange(without_revision_, now).value_or(now);
+  const auto sent =
+      static_cast<std::int64_t>(write_probes - std::exchange(write_probes_, write_probes));
+  const auto expected = unapplied_probes_ + sent;
+  // A probe that has failed must not hide later entries.
+  unapplied_probes_ = std::clamp<std::int64_t>(expected - added, 0, sent);
+  return added > expected;
+}
+
+WatchPtr MemberListCheck::take_leader_to_ask(const std::vector<WatchPtr>& watches,
+                                             std::uint64_t write_probes) {
+  for (const auto& watch : watches) {
+    const auto& facts = watch->facts();
+    if (facts.entry.id.none() || !facts.status || !facts.status->is_leader() || facts.missed > 0)
+      continue;
+    return log_.has_new(*facts.status, write_probes) ? watch : nullptr;
+  }
+  return nullptr;
+}
 
 bool MemberListCheck::is_due(const std::vector<WatchPtr>& watches) const {
   const auto passed = steady_clock::now() - asked_at_;
@@ -34,6 +63,13 @@ bool MemberListCheck::is_due(const std::vector<WatchPtr>& watches) const {
     // A removed member ends its process, and one that replaces it may answer at its address.
     if (facts.connection.last_ended > asked_at_ || finds_new_member(list, facts)) return true;
     if (facts.entry.id.none()) return false;
+    if (facts.local_members && facts.local_members_at > asked_at_ &&
+        !same_members(*facts.local_members, list.members))
+      return true;
+    const auto is_new = [&](const model::MetricsFacts::Peer& peer) {
+      return is_unlisted_recipient(list, peer) && !former_peers_.contains(peer.id);
+    };
+    if (facts.metrics && std::ranges::any_of(facts.metrics->peers, is_new)) return true;
     const bool incomplete =
         !watch->has_url() || (facts.pulse && !watch->answering()) || contradicts(list, facts);
     return incomplete && passed >= kWhileIncomplete;
@@ -44,6 +80,12 @@ Task<bool> MemberListCheck::run(std::vector<WatchPtr> watches, SteadyTime since)
   if (running_) co_return false;
   running_ = true;
   asked_at_ = steady_clock::now();
+  former_peers_.clear();
+  for (const auto& watch : watches) {
+    if (!watch->facts().metrics) continue;
+    for (const auto& peer : watch->facts().metrics->peers)
+      if (is_unlisted_recipient(membership_.facts(), peer)) former_peers_.insert(peer.id);
+  }
   const bool changed = co_await confirm(std::move(watches), since);
   running_ = false;
   co_return changed;

@@ -9,7 +9,6 @@
 #include "collect/calm.hpp"
 #include "etcd/kv.hpp"
 #include "model/slow_answer.hpp"
-#include "net/endpoint.hpp"
 #include "net/handshakes.hpp"
 #include "wire/rpc.pb.h"
 
@@ -27,8 +26,6 @@ constexpr milliseconds kUrgentScrapeTimeout{1'500};
 // Does not exist, so that reading it costs etcd only a read index or a lookup.
 constexpr std::string_view kProbeKey = "health";
 constexpr std::string_view kWriteProbeKey = "etcd-monitor/write-probe";
-// An advertised URL that did not work is tried again after this time.
-constexpr std::chrono::minutes kAdvertisedAgain{10};
 constexpr std::size_t kReconnectAfterOthers = 5;
 // The pause between two attempts while new connections fail, or are likely to fail soon.
 constexpr std::chrono::seconds kNewConnectionAgain{5};
@@ -72,9 +69,10 @@ MemberWatch::MemberWatch(WatchContext& context, WatchTarget target)
     : context_(context),
       connection_(context, facts_, std::move(target.urls)),
       scraper_(context, facts_),
-      certificates_(context, facts_, connection_, scraper_) {
+      certificates_(context, facts_, connection_, scraper_),
+      advertised_(context, facts_, connection_) {
   facts_.entry = std::move(target.entry);
-  advertised_.urls = std::move(target.own_addresses);
+  advertised_.set_own_addresses(std::move(target.own_addresses));
   connection_.count_requests_in(scraper_.metrics().own_requests());
 }
 
@@ -94,7 +92,7 @@ void MemberWatch::update(WatchTarget target) {
   if (scraper_.wanted().wants_any()) scraper_.name_series();
   // A member that starts again with its old id has no URL in the list yet: the old one stays.
   if (target.urls.empty()) return;
-  advertised_.urls = std::move(target.own_addresses);
+  advertised_.set_own_addresses(std::move(target.own_addresses));
   if (target.urls == connection_.urls()) return;
   const auto before = facts_.endpoint;
   connection_.set_urls(std::move(target.urls));
@@ -106,9 +104,7 @@ void MemberWatch::update(WatchTarget target) {
 // It may have been a load balancer.
 void MemberWatch::forget_old_endpoint() {
   facts_.path = {};
-  facts_.fallback = false;
-  facts_.fallback_reason.clear();
-  advertised_.checked.clear();
+  advertised_.forget();
 }
 
 void MemberWatch::on_connection_event(const etcd::ConnectionEvent& event) {
@@ -116,7 +112,7 @@ void MemberWatch::on_connection_event(const etcd::ConnectionEvent& event) {
   if (event.kind == Kind::kConnected) {
     facts_.new_connection.reset();
     certificates_.on_connected();
-    if (!advertised_.checked.empty() && advertised_.checked_for != facts_.endpoint) {
+    if (advertised_.is_outdated()) {
       forget_old_endpoint();
       context_.scope.spawn("advertised url", shared_from_this(), check_advertised());
     }
@@ -224,6 +220,7 @@ void MemberWatch::forget_other_member() {
 
 void MemberWatch::on_status(const model::StatusSample& sample, bool is_measured) {
   context_.answered(url(), sample);
+  connection_.on_answer(sample.member_id);
   if (!facts_.entry.id.none() && sample.member_id != facts_.entry.id) {
     on_other_member(sample);
     return;
@@ -302,7 +299,7 @@ Task<> MemberWatch::health_check() {
   if (!connection) co_return;
   std::vector<Task<>> requests;
   if (!facts_.entry.learner) {
-    requests.push_back(read_local_members(connection));
+    requests.push_back(read_local_members(std::chrono::seconds(2)));
     requests.push_back(linearizable_read());
   }
   requests.push_back(read(connection, kSerializable));
@@ -361,16 +358,21 @@ Task<model::ProbeOutcome> MemberWatch::try_new_connection(Duration timeout) {
   // If the monitor was late, the attempt proves nothing, and the last result still holds.
   if (timed.is_void || (error && error->cause == Cause::kTimeout && net::are_handshakes_busy()))
     error = facts_.new_connection ? facts_.new_connection->error : std::nullopt;
-  // Either etcd sent the error, or it lies with the monitor or its resolver.
-  const bool is_no_fault = error && (error->cause == Cause::kNone ||
-                                     error->cause == Cause::kLocal || error->cause == Cause::kDns);
-  if (is_no_fault) error.reset();
+  // Either etcd sent the error, or it lies with the monitor.
+  if (error && (error->cause == Cause::kNone || error->cause == Cause::kLocal)) error.reset();
+  // A DNS server that does not respond uses up the timeout too.
+  if (error && error->cause == Cause::kTimeout && !retired_) {
+    auto of_name = co_await connection_.error_of_name(steady_clock::now() + kPulseDeadline);
+    if (of_name) error = std::move(of_name);
+  }
   co_return std::move(timed.outcome);
 }
 
-Task<> MemberWatch::read_local_members(MemberConnection::Ptr connection) {
-  const auto reply = co_await connection->client().member_list(
-      kSerializable, steady_clock::now() + std::chrono::seconds(2));
+Task<> MemberWatch::read_local_members(Duration timeout) {
+  const auto connection = connection_.current();
+  if (!connection) co_return;
+  const auto reply =
+      co_await connection->client().member_list(kSerializable, steady_clock::now() + timeout);
   if (!reply || retired_) co_return;
   facts_.grpc_proxy =
       !reply->members.empty() &&
@@ -442,6 +444,7 @@ Task<std::optional<model::ProbeOutcome>> MemberWatch::write(WriteProbe kind) {
   if (!connection) co_return std::nullopt;
   const auto stopwatch = context_.schedule.time_request(read_timeout());
   const auto deadline = stopwatch.deadline();
+  ++context_.write_probes;
   TimedRequest timed;
   if (kind == WriteProbe::kEmpty) {
     const auto reply = co_await connection->client().empty_write(deadline);
@@ -495,54 +498,12 @@ Task<std::optional<model::ProbeOutcome>> MemberWatch::sample_write() {
   const auto connection = connection_.current();
   if (!connection) co_return std::nullopt;
   const auto stopwatch = context_.schedule.time_request(model::kLongestStall);
+  ++context_.write_probes;
   const auto reply = co_await connection->client().empty_write(stopwatch.deadline());
   auto timed = stopwatch.stop(reply);
   if (timed.is_void) co_return std::nullopt;
   add_sample(ProbeKind::kWrite, timed);
   co_return std::move(timed.outcome);
-}
-
-Task<> MemberWatch::check_advertised() {
-  if (facts_.entry.client_urls.empty() || !connection_.current()) co_return;
-  const auto now = steady_clock::now();
-  std::vector<std::string> urls = facts_.entry.client_urls;
-  if (!advertised_.urls.empty()) urls = advertised_.urls;
-  const bool again = facts_.fallback && now - advertised_.checked_at > kAdvertisedAgain;
-  if (advertised_.checked == urls && !again) co_return;
-  advertised_.checked = urls;
-  advertised_.checked_at = now;
-  const auto used = advertised_.checked_for = facts_.endpoint;
-  std::string problem;
-  for (const auto& advertised : urls) {
-    problem.clear();
-    if (same_authority(advertised, used)) break;
-    problem = co_await problem_with(advertised);
-    if (problem.empty()) break;
-  }
-  if (retired_ || facts_.endpoint != used) co_return;
-  facts_.fallback = !problem.empty();
-  facts_.fallback_reason = std::move(problem);
-  context_.changed(Urgency::kSoon);
-}
-
-// Empty: the member answers there.
-Task<std::string> MemberWatch::problem_with(std::string advertised) {
-  if (!net::parse_endpoint(advertised))
-    co_return "advertised client URL " + advertised + " is not a usable URL";
-  const auto stopwatch = context_.schedule.time_request(context_.options.dial_timeout);
-  const auto status =
-      co_await connection_.status_on_new_connection(advertised, stopwatch.deadline());
-  if (!status && status.error().cause != Cause::kNone)
-    co_return fmt::format("advertised client URL {}: {}", advertised, status.error().message);
-  // Otherwise the other cluster would be taken for this member as soon as it stops.
-  if (status && facts_.status && status->cluster_id != facts_.status->cluster_id)
-    context_.answered(advertised, *status);
-  if (status && status->member_id != facts_.entry.id) {
-    co_return fmt::format("advertised client URL {} leads to another member ({})", advertised,
-                          to_hex(status->member_id));
-  }
-  if (status && context_.seen) context_.seen(advertised, status->member_id);
-  co_return std::string();
 }
 
 Task<Result<model::StatusSample>> MemberWatch::privileged_status(Deadline deadline) {

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "collect/advertised_urls.hpp"
 #include "collect/member_certificates.hpp"
 #include "collect/member_connection.hpp"
 #include "collect/member_scraper.hpp"
@@ -55,6 +56,8 @@ class MemberWatch : public std::enable_shared_from_this<MemberWatch> {
   bool discarded_pulse() const { return discarded_pulse_; }
   Task<> health_check();
   Task<> linearizable_read();
+  /// Sets MemberFacts::local_members. It does not pass through raft.
+  Task<> read_local_members(Duration timeout);
   /// Sends a linearizable read that does not change facts(). False: it failed, or was not sent.
   Task<bool> works_with_quorum(Deadline deadline);
   /// nullopt: nothing was learned, because the connection ended or this process was late.
@@ -67,9 +70,8 @@ class MemberWatch : public std::enable_shared_from_this<MemberWatch> {
   /// Whether a linearizable read has succeeded, and later samples have not been failing for
   /// model::kLongestStall. After that time, the member has an outage and no latency.
   bool answers_reads(SteadyTime now) const;
-  /// If the member is asked at another URL: whether its advertised client URLs work. Once for each
-  /// list of URLs.
-  Task<> check_advertised();
+  /// If the member is asked at another URL: whether its advertised client URLs work.
+  Task<> check_advertised() { return advertised_.check(); }
   /// Status with the privileged login, if there is one.
   Task<Result<model::StatusSample>> privileged_status(Deadline deadline);
   /// HashKV at `revision` with the privileged login, if there is one. Revision 0: the latest.
@@ -98,13 +100,6 @@ class MemberWatch : public std::enable_shared_from_this<MemberWatch> {
   const MemberScraper& scraper() const { return scraper_; }
 
  private:
-  struct AdvertisedUrls {
-    std::vector<std::string> urls;  ///< WatchTarget::own_addresses
-    std::vector<std::string> checked;
-    std::string checked_for;  ///< the endpoint at that time
-    SteadyTime checked_at;
-  };
-
   void on_connection_event(const etcd::ConnectionEvent& event);
   Task<std::optional<model::StatusSample>> find_other_member(MemberConnection::Ptr connection,
                                                              SteadyTime sent, Deadline deadline);
@@ -121,12 +116,10 @@ class MemberWatch : public std::enable_shared_from_this<MemberWatch> {
   Task<> read_rejected_certificate();
   Task<model::ProbeOutcome> try_new_connection(Duration timeout);
   void scrape_now();
-  Task<> read_local_members(MemberConnection::Ptr connection);
   Task<> read(MemberConnection::Ptr connection, etcd::Consistency consistency);
   Duration read_timeout() const;
   void check_path_if_slow();
   Task<> check_own_path();
-  Task<std::string> problem_with(std::string advertised);
 
   WatchContext& context_;
   model::MemberFacts facts_;

@@ -229,13 +229,17 @@ bool may_be_shared(const etcd::AddressBook& book, const std::vector<KnownEndpoin
          std::ranges::none_of(own, [&url](const auto& each) { return same_authority(each, url); });
 }
 
+bool has_working_own_address(const etcd::AddressBook& book) {
+  return std::ranges::any_of(book.members(), [&book](const model::MemberEntry& each) {
+    return book.has_answered_at_own_address(each);
+  });
+}
+
 // A local address leads to one member, even if all of them advertise it.
 bool needs_shared(const etcd::AddressBook& book, const model::MemberEntry& entry,
                   const std::string& url) {
   if (etcd::is_local_address(url)) return !book.has_answered_at_own_address(entry);
-  return std::ranges::none_of(book.members(), [&book](const model::MemberEntry& each) {
-    return book.has_answered_at_own_address(each);
-  });
+  return !has_working_own_address(book);
 }
 
 // The configured endpoints at which the member is asked.
@@ -243,7 +247,8 @@ std::vector<std::string> endpoints_of(const etcd::AddressBook& book, const Watch
                                       const std::vector<KnownEndpoint>& endpoints) {
   const auto& entry = target.entry;
   std::vector<std::string> urls;
-  for (const auto& [url, member] : endpoints) {
+  for (const auto& [url, member, balances_requests] : endpoints) {
+    if (balances_requests && book.kind_of(url) == AddressKind::kShared) continue;
     const auto is_here = [&url = url](const auto& own) { return same_endpoint(url, own); };
     if (member ? *member != entry.id : std::ranges::none_of(target.own_addresses, is_here))
       continue;
@@ -295,11 +300,12 @@ std::vector<WatchTarget> plan_targets(const etcd::AddressBook& book,
     targets.push_back(std::move(target));
   }
   // Also endpoints where only a removed member has answered: another one may follow.
-  for (const auto& [url, member] : endpoints) {
+  for (const auto& [url, member, balances_requests] : endpoints) {
     if (used.contains(url)) continue;
     const bool is_listed =
         member && std::ranges::count(book.members(), *member, &model::MemberEntry::id) > 0;
-    targets.push_back({.entry = {}, .urls = {url}, .only_discovers = is_listed});
+    const bool is_only_way = balances_requests && !has_working_own_address(book);
+    targets.push_back({.entry = {}, .urls = {url}, .only_discovers = is_listed && !is_only_way});
   }
   return targets;
 }

@@ -16,6 +16,7 @@ namespace etcdmon::collect {
 struct KnownEndpoint {
   std::string url;
   std::optional<MemberId> member;
+  bool balances_requests = false;  ///< different members have answered on one connection
 };
 
 /// A member with the URLs where it may answer, the best one first; or an endpoint where no member
@@ -28,7 +29,8 @@ struct WatchTarget {
 };
 
 /// Members are watched at their exclusive addresses: the configured endpoints where they answered,
-/// then their own addresses. A shared address is the last resort while these have never answered.
+/// then their own addresses. A shared address is the last resort while these have never answered,
+/// unless it sends each request to another member: then it is a target of its own meanwhile.
 /// An endpoint where no member has answered yet is a target of its own, unless a member advertises
 /// the same address. Unstarted members have no URL.
 ///

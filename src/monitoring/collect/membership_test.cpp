@@ -211,6 +211,21 @@ TEST(ForeignAddress, IsNoFallbackForAPublishedPort) {
               ElementsAre("localhost:12379"));
 }
 
+TEST(BalancerOfRequests, IsNeverTheAddressOfAMember) {
+  etcd::AddressBook book({member(1, {"http://a:2379"}), member(2, {"http://b:2379"})});
+  book.add_answer("ingress:443", MemberId{1});
+  book.add_answer("ingress:443", MemberId{2});
+  EXPECT_THAT(plan_targets(book, {{"ingress:443", MemberId{1}, false}}).front().urls,
+              ElementsAre("ingress:443", "http://a:2379"));
+  const std::vector<KnownEndpoint> ingress{{"ingress:443", MemberId{1}, true}};
+  const auto targets = plan_targets(book, ingress);
+  ASSERT_EQ(targets.size(), 3U);
+  EXPECT_THAT(targets.front().urls, ElementsAre("http://a:2379"));
+  EXPECT_FALSE(targets.back().only_discovers) << "nothing else responds";
+  book.add_answer("http://b:2379", MemberId{2});
+  EXPECT_TRUE(plan_targets(book, ingress).back().only_discovers);
+}
+
 TEST(MajorityList, NeedsMoreThanHalfOfItsVoters) {
   using List = std::vector<model::MemberEntry>;
   const auto three =

@@ -112,7 +112,8 @@ bool MembershipTracker::may_lead_elsewhere(const model::EndpointFacts& endpoint)
 std::vector<KnownEndpoint> MembershipTracker::known_endpoints() const {
   std::vector<KnownEndpoint> known;
   for (const auto& endpoint : endpoints_) {
-    auto& row = known.emplace_back(KnownEndpoint{endpoint.url, std::nullopt});
+    auto& row = known.emplace_back(
+        KnownEndpoint{endpoint.url, std::nullopt, request_balancers_.contains(endpoint.url)});
     const auto present =
         std::ranges::find_if(endpoint.answered, [this](MemberId id) { return is_listed(id); });
     if (present != endpoint.answered.end() && !may_lead_elsewhere(endpoint)) row.member = *present;
@@ -201,6 +202,7 @@ void MembershipTracker::start_over() {
   revision_ = 0;
   facts_ = {};
   addresses_ = {};
+  request_balancers_.clear();
   for (auto& endpoint : endpoints_) {
     endpoint.answered.clear();
     endpoint.cluster_id = {};

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -34,6 +35,10 @@ class MembershipTracker {
   bool on_answer(const std::string& url, const model::StatusSample& sample);
   /// A member was seen at `url` otherwise than by a pulse.
   void on_seen(const std::string& url, MemberId member);
+  /// Different members have answered on one connection to `url`, as behind a gRPC ingress.
+  void on_balanced_requests(const std::string& url) {
+    new_answers_ |= request_balancers_.insert(url).second;
+  }
   void on_failure(const std::string& url, const Error& error);
   /// While no voter answers at its own address, the shared endpoints are asked too.
   void set_lost(bool is_lost) { new_answers_ |= std::exchange(is_lost_, is_lost) != is_lost; }
@@ -73,6 +78,7 @@ class MembershipTracker {
   model::MembershipFacts facts_;
   std::vector<model::EndpointFacts> endpoints_;
   etcd::AddressBook addresses_;
+  std::set<std::string> request_balancers_;
   std::optional<SteadyTime> successor_since_;
   SteadyTime in_doubt_until_{};  ///< see remember()
   std::int64_t revision_ = 0;    ///< the highest one of this cluster

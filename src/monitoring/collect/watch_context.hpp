@@ -34,6 +34,7 @@ struct WatchContext {
   model::MemberListPtr member_list;
   bool metrics_awaited = false;  ///< the judgement depends on the next pages of /metrics
   SkippedRounds skipped_rounds{};
+  std::uint64_t write_probes = 0;  ///< sent so far; each adds an entry to the raft log
 
   std::function<void(Urgency)> changed;
   /// The result of a Status call or of an attempt to connect. Called for every pulse.
@@ -41,6 +42,8 @@ struct WatchContext {
   std::function<void(const std::string& url, const Error& error)> failed;
   /// Another request has shown a member at this address.
   std::function<void(const std::string& url, MemberId member)> seen{};
+  /// Different members have answered on one connection to this address.
+  std::function<void(const std::string& url)> balances_requests = [](const std::string&) {};
   /// A TCP handshake with a member's host has ended, and its result is in the member's facts.
   std::function<void()> path_checked = [] {};
 

@@ -111,8 +111,22 @@ std::string fix_of_endpoint(const Error& error) {
               : std::string(connection_fix(error.message));
 }
 
-void add_endpoint(const model::EndpointFacts& endpoint, AdviceFacts& facts) {
+bool hides_members(const model::EndpointFacts& endpoint, const model::Assessment& assessment) {
+  return endpoint.answered.size() > 1 && assessment.quorum.voters > 0 &&
+         std::ranges::any_of(assessment.verdicts, [&endpoint](const model::Verdict& verdict) {
+           return verdict.check == model::Check::kEndpointUnusable &&
+                  verdict.severity == model::Severity::kCritical && verdict.subject == endpoint.url;
+         });
+}
+
+void add_endpoint(const model::EndpointFacts& endpoint, const model::Assessment& assessment,
+                  AdviceFacts& facts) {
   facts.endpoints.push_back(endpoint.url);
+  if (hides_members(endpoint, assessment))
+    facts.endpoint_fixes.emplace_back(
+        endpoint.url,
+        "Run the monitor where it can reach the members' client URLs, or add a separate address "
+        "for each member to its endpoints.");
   if (!endpoint.last_error) return;
   if (const auto fix = fix_of_endpoint(*endpoint.last_error); !fix.empty())
     facts.endpoint_fixes.emplace_back(endpoint.url, fix);
@@ -177,7 +191,7 @@ AdviceFacts advice_facts(const model::Observation& seen, const model::Assessment
                   to_hex(cluster.id);
     server.url = cluster.url;
   }
-  for (const auto& endpoint : seen.endpoints) add_endpoint(endpoint, facts);
+  for (const auto& endpoint : seen.endpoints) add_endpoint(endpoint, assessment, facts);
   facts.peer_findings = seen.peer_findings;
   if (seen.login_error) facts.login_fix = fix_of_login(*seen.login_error);
   facts.run_by = &distribution::find(seen.distribution);

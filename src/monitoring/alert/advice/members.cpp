@@ -334,7 +334,9 @@ Advice find_why_connections_fail(const AdviceCase& about, const AdvisedMember& m
   if (member.new_connection == Cause::kDns) {
     return look_on(
         about.access.monitor_host,
-        fmt::format("Repair the DNS record of {}, or the resolver of this monitor.", member.name),
+        fmt::format("Repair the DNS record of {}, or the resolver of this monitor. Until then, do "
+                    "not restart members or clients: they may not be able to connect again.",
+                    member.name),
         "getent hosts " + shell_word(client_address(member).host));
   }
   const auto leak =

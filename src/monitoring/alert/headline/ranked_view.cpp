@@ -75,6 +75,14 @@ Headline not_known(const ClusterView& cluster) {
   if (responds || !has_tried) {
     const bool has_members = cluster.assessment.quorum.voters > 0;
     const bool works = cluster.assessment.service.reads == true && cluster.assessment.leader.leader;
+    const auto& judged = cluster.assessment;
+    const bool reaches_member = std::ranges::any_of(judged.members, [](const auto& member) {
+      return !member.id.none() && member.state.responds();
+    });
+    if (has_members && !reaches_member && judged.has_verdict(model::Check::kEndpointUnusable)) {
+      out.impact = "An endpoint responds, but the monitor cannot reach the members themselves.";
+      return out;
+    }
     out.impact = !seen.last_health_check ? "The first health check has not finished."
                  : works                 ? "The state of some members is not known yet."
                  : has_members           ? "It is not known yet whether writes work."

@@ -130,6 +130,24 @@ bool has_invalid_certificate(const model::MemberFacts& facts, WallTime now) {
   });
 }
 
+// Connected clients do not need the name, and the others retry, so a short failure of DNS is none
+// of the cluster.
+void report_unresolved_name(const CheckContext& context, const Subject& subject, bool continues,
+                            VerdictCollector& verdicts) {
+  constexpr std::chrono::seconds kNameFailsFor{30};
+  const auto& attempt = *subject.facts->new_connection;
+  const auto since =
+      context.memory.pending.observe(Check::kNewConnectionsFailing, subject.label, 0, attempt.sent)
+          .since;
+  if (!continues && attempt.sent - since < kNameFailsFor) return;
+  verdicts.add(
+      {Check::kNewConnectionsFailing, Severity::kWarning, subject.facts->entry.id, subject.label,
+       fmt::format("The host name of {} no longer resolves for this monitor, so new "
+                   "connections fail.",
+                   context.input.name_of(subject)),
+       fmt::format("Existing connections work. Last error: {}.", attempt.error->message), since});
+}
+
 void report_new_connections(const CheckContext& context, std::size_t i, const ReachMemory& reach,
                             VerdictCollector& verdicts) {
   const auto& subject = context.input.subjects[i];
@@ -140,6 +158,10 @@ void report_new_connections(const CheckContext& context, std::size_t i, const Re
   const bool continues =
       is_alive(reach.reach) && was_reported(context, Check::kNewConnectionsFailing, subject);
   if (!continues && (!answers || attempt->sent < reach.since)) return;
+  if (attempt->error->cause == Cause::kDns) {
+    report_unresolved_name(context, subject, continues, verdicts);
+    return;
+  }
   if (attempt->error->cause == Cause::kTls &&
       has_invalid_certificate(*subject.facts, context.input.observation.at.wall))
     return;
@@ -202,8 +224,7 @@ void report_authorisation(const CheckContext& context, VerdictCollector& verdict
   const bool monitored = std::ranges::any_of(context.input.subjects, &Subject::identified);
   verdicts.add(Check::kNotAuthorised, monitored ? Severity::kWarning : Severity::kCritical,
                describe_refusal(context.input.cluster(), monitored, login.has_value(), why),
-               fmt::format("{}{}. The members are running; /metrics shows part of their state.",
-                           names.empty() ? "" : join_names(names) + ": ", why));
+               fmt::format("{}{}.", names.empty() ? "" : join_names(names) + ": ", why));
 }
 
 }  // namespace

@@ -93,10 +93,41 @@ bool is_grpc_proxy(const CheckContext& context, const std::string& url) {
   });
 }
 
+// False: a member may still answer at its own address.
+bool report_hidden_members(const CheckContext& context, const EndpointFacts& endpoint,
+                           VerdictCollector& verdicts) {
+  const auto& input = context.input;
+  const auto* const balancer = find_only_load_balancer(input);
+  if (balancer == nullptr || !same_authority(balancer->facts->endpoint, endpoint.url)) return false;
+  const Error* error = nullptr;
+  for (std::size_t i = 0; i < input.subjects.size(); ++i) {
+    const auto& facts = *input.subjects[i].facts;
+    if (!input.subjects[i].listed || facts.endpoint.empty()) continue;
+    if (context.memory.members[i].reach.reason != kBehindLoadBalancer) return false;
+    if (error == nullptr && facts.connection.last_error) error = &*facts.connection.last_error;
+  }
+  if (error == nullptr) return false;
+  const auto& read = balancer->facts->linearizable_read;
+  verdicts.add({Check::kEndpointUnusable,
+                Severity::kCritical,
+                {},
+                endpoint.url,
+                fmt::format("The members of {} are not monitored: they can be reached only through "
+                            "the load balancer {}.",
+                            input.cluster(), endpoint.url),
+                fmt::format("{} Their own addresses fail: {}.",
+                            read && read->ok() ? "A read through it succeeded."
+                                               : "It is not known whether the cluster works.",
+                            error->message),
+                {}});
+  return true;
+}
+
 // Several members answer at one endpoint. Members that were replaced since do not count.
 void report_load_balancer(const CheckContext& context, const EndpointFacts& endpoint,
                           VerdictCollector& verdicts) {
-  if (is_grpc_proxy(context, endpoint.url)) return;
+  if (is_grpc_proxy(context, endpoint.url) || report_hidden_members(context, endpoint, verdicts))
+    return;
   std::vector<std::string> names;
   for (const auto id : endpoint.answered) {
     if (in_list(context, id)) names.push_back(context.input.label_of(id));
@@ -299,6 +330,28 @@ void report_endpoints(const CheckContext& context, VerdictCollector& verdicts) {
 }
 
 }  // namespace
+
+const Subject* find_only_load_balancer(const JudgeInput& input) {
+  const auto& seen = input.observation;
+  const auto has_connected = [](const Subject& subject) {
+    return subject.listed && subject.facts->connection.last_up;
+  };
+  if (std::ranges::any_of(input.subjects, has_connected)) return nullptr;
+  const auto is_member = [&seen](MemberId id) { return is_listed(seen.membership, id); };
+  for (const auto& subject : input.subjects) {
+    const auto& status = subject.facts->status;
+    // Some requests fail while a member behind it is down.
+    if (subject.identified || !status || status->cluster_id != seen.membership.cluster_id ||
+        input.now - status->received > input.max_status_age() + kReconnectTakes)
+      continue;
+    const auto is_this_balancer = [&](const EndpointFacts& endpoint) {
+      return std::ranges::count_if(endpoint.answered, is_member) > 1 &&
+             same_authority(endpoint.url, subject.facts->endpoint);
+    };
+    if (std::ranges::any_of(seen.endpoints, is_this_balancer)) return &subject;
+  }
+  return nullptr;
+}
 
 void report_addressing(const CheckContext& context, VerdictCollector& verdicts) {
   for (std::size_t i = 0; i < context.memory.members.size(); ++i)

@@ -344,6 +344,40 @@ TEST(CrashLoop, IsFoundAlthoughNoStartIsAnswered) {
   EXPECT_TRUE(cluster.has(Check::kMemberUnreachable, "b"));
 }
 
+TEST(NewConnections, FailIfTheNameHasNotResolvedForHalfAMinute) {
+  TestCluster cluster(3);
+  cluster.run(5);
+  const auto fail_for = [&cluster](int seconds) {
+    for (; seconds > 0; seconds -= 5) {
+      fail_new_connection(cluster, Cause::kDns);
+      cluster.run(5);
+    }
+  };
+  for (int hiccup = 0; hiccup < 3; ++hiccup) {
+    fail_for(25);
+    test::expect_healthy(cluster);
+    cluster.observation.members[1].new_connection->error.reset();
+    cluster.run(5);
+  }
+  fail_for(35);
+  ASSERT_EQ(cluster.problems(), "NewConnectionsFailing(b)");
+  EXPECT_EQ(cluster.assessment.healthy, false);
+  EXPECT_EQ(cluster.verdict(Check::kNewConnectionsFailing, "b").summary,
+            "The host name of b of test no longer resolves for this monitor, so new connections "
+            "fail.");
+  cluster.observation.members[1].new_connection->error.reset();
+  cluster.run(1);
+  test::expect_healthy(cluster);
+}
+
+TEST(NotAuthorised, DoesNotCallStoppedMembersRunning) {
+  TestCluster cluster(3);
+  cluster.observation.login_error = Error{ErrorCode::kUnavailable, "etcdserver: no leader"};
+  for (const auto* name : {"b", "c"}) cluster[name].mode = Mode::kDead;
+  cluster.run(10);
+  EXPECT_EQ(cluster.verdict(Check::kNotAuthorised).detail, "etcdserver: no leader.");
+}
+
 TEST(NewConnections, AreNotReportedIfSomethingElseExplainsTheirFailure) {
   TestCluster cluster(3);
   cluster.run(5);

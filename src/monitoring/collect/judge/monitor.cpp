@@ -58,6 +58,15 @@ void report_stall(const CheckContext& context, VerdictCollector& verdicts) {
 
 std::string describe_silence(const CheckContext& context) {
   const auto& input = context.input;
+  for (std::size_t i = 0; i < input.subjects.size(); ++i) {
+    const auto& facts = *input.subjects[i].facts;
+    if (input.subjects[i].identified || context.memory.members[i].reach.silent ||
+        facts.connection.state != model::ConnectionFacts::State::kUp)
+      continue;
+    return fmt::format(
+        "This monitor cannot reach any member of {} at its own address, although {} responds.",
+        input.cluster(), facts.endpoint);
+  }
   for (const auto& subject : input.subjects) {
     // An earlier handshake says nothing about the network now.
     if (!subject.listed || subject.facts->path.tried_at < context.memory.monitor.silent_since ||

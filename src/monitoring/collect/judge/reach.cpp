@@ -315,6 +315,13 @@ void discount_guessed_address(const JudgeInput& input, MemberMemories members,
     found = {Reach::kUnknown, Cause::kNone, "it advertises only a local address"};
 }
 
+// The member may be one of those that respond through the load balancer.
+void discount_hidden_address(const model::MemberFacts& facts, ReachResult& found) {
+  if (!found.silent && !is_unresponsive(found.reach)) return;
+  const bool has_failed = facts.connection.failures > 0;
+  found = {Reach::kUnknown, Cause::kNone, std::string(has_failed ? kBehindLoadBalancer : "")};
+}
+
 // If all members become silent at the same moment, the monitor's own network may be down.
 bool all_silent(const JudgeInput& input, const std::vector<ReachResult>& results) {
   std::size_t asked = 0;
@@ -508,6 +515,10 @@ void judge_reach(const JudgeInput& input, std::span<MemberMemory> members, Monit
     if (facts.answers == 0 && is_unresponsive(results.back().reach) &&
         awaits_first_pages(input, memory))
       results.back() = {};
+  }
+  if (find_only_load_balancer(input) != nullptr) {
+    for (std::size_t i = 0; i < members.size(); ++i)
+      if (input.subjects[i].listed) discount_hidden_address(*input.subjects[i].facts, results[i]);
   }
   detect_own_isolation(input, members, results, monitor);
   for (std::size_t i = 0; i < members.size(); ++i) {

@@ -61,5 +61,65 @@ TEST(SilentCluster, IsNotBlamedOnTheMonitorsNetworkIfAHostAnswers) {
             "the address of a.");
 }
 
+constexpr const char* kIngress = "http://ingress:8443";
+
+void add_ingress(TestCluster& cluster) {
+  cluster.observation.members.emplace_back().endpoint = kIngress;
+  cluster.observation.endpoints = {{kIngress, {MemberId{1}, MemberId{2}}, ClusterId{77}, {}, true}};
+}
+
+// The members answer there in turn.
+void run_with_ingress(TestCluster& cluster, int seconds) {
+  for (; seconds > 0; --seconds) {
+    const auto now = std::max(cluster.observation.at.steady, SteadyTime(1'000s)) + 100ms;
+    auto& ingress = cluster.observation.members.back();
+    ingress.connection = {.state = model::ConnectionFacts::State::kUp, .connects = 1};
+    ingress.pulse = ingress.linearizable_read = model::ProbeOutcome{now, now, {}};
+    ingress.status = model::StatusSample{.sent = now,
+                                         .received = now,
+                                         .cluster_id = ClusterId{77},
+                                         .member_id = MemberId{1 + ++ingress.answers % 3},
+                                         .leader = MemberId{1}};
+    cluster.run(1);
+  }
+}
+
+TEST(SilentCluster, IsNotMonitoredIfOnlyALoadBalancerLeadsToItsMembers) {
+  for (const auto cause : {Cause::kTimeout, Cause::kDns, Cause::kRefused}) {
+    SCOPED_TRACE(name_of(cause));
+    TestCluster cluster(3);
+    for (const auto* name : {"a", "b", "c"}) {
+      cluster[name].mode = Mode::kDead;
+      cluster[name].refusal = cause;
+    }
+    add_ingress(cluster);
+    run_with_ingress(cluster, 200);
+    ASSERT_EQ(cluster.problems(), "EndpointUnusable(http://ingress:8443)");
+    const auto& verdict = cluster.verdict(Check::kEndpointUnusable, kIngress);
+    EXPECT_EQ(verdict.summary,
+              "The members of test are not monitored: they can be reached only through the load "
+              "balancer http://ingress:8443.");
+    EXPECT_THAT(verdict.detail, testing::StartsWith("A read through it succeeded."));
+    EXPECT_EQ(cluster.assessment.healthy, std::nullopt);
+    EXPECT_THAT(cluster.events(), testing::Not(testing::Contains(model::EventKind::kMemberDown)));
+
+    cluster["a"].mode = Mode::kUp;
+    run_with_ingress(cluster, 5);
+    EXPECT_FALSE(cluster.has(Check::kEndpointUnusable, kIngress)) << "a member can be reached";
+    EXPECT_TRUE(cluster.has(Check::kMemberUnreachable, "b"));
+  }
+}
+
+TEST(SilentCluster, IsNotBlamedOnTheMonitorsNetworkIfALoadBalancerAnswers) {
+  TestCluster cluster(3);
+  cluster.run(40);
+  for (const auto* name : {"a", "b", "c"}) cluster[name].mode = Mode::kBlackHoled;
+  add_ingress(cluster);
+  run_with_ingress(cluster, 20);
+  EXPECT_EQ(cluster.verdict(Check::kMonitorIsolated).summary,
+            "This monitor cannot reach any member of test at its own address, although "
+            "http://ingress:8443 responds.");
+}
+
 }  // namespace
 }  // namespace etcdmon::collect

@@ -78,6 +78,12 @@ void discount_cut_off_voters(const JudgeInput& input, MemberId leader,
 bool needs_metrics_soon(const JudgeInput& input, MemberMemories members,
                         const model::PartitionAssessment& partition, LinkMemory& links);
 
+/// A load balancer through which members respond, although the monitor has never connected to any
+/// of them at its own address. nullptr: there is none.
+const Subject* find_only_load_balancer(const JudgeInput& input);
+/// The reason of a member whose own address fails in that case.
+inline constexpr std::string_view kBehindLoadBalancer = "only a load balancer leads to it";
+
 /// If none of the members belongs to this cluster any more, but each to one of several others: the
 /// names of their members. Each was restored or created on its own.
 std::vector<std::vector<std::string>> separate_clusters(const JudgeInput& input);
