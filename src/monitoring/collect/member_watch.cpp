@@ -467,9 +467,11 @@ Task<std::optional<model::ProbeOutcome>> MemberWatch::write(WriteProbe kind) {
 }
 
 // A probe that fails after a long wait counts with that time, or the slowest would be missing.
+// One that never had a connection has measured nothing.
 bool MemberWatch::add_sample(ProbeKind kind, const TimedRequest& timed) {
   const auto& probe = timed.outcome;
-  if (!probe.ok() && probe.rtt() < ProbeWindow::kStall) return false;
+  if (!probe.ok() && (probe.rtt() < ProbeWindow::kStall || !facts_.connection.last_up))
+    return false;
   if (timed.is_measured) scraper_.metrics().on_sample(kind, probe.rtt(), probe.finished);
   return true;
 }
