@@ -253,6 +253,12 @@ class Chart(unittest.TestCase):
             self.assertEqual(keys_of(yaml.safe_load(path.read_text())) - keys_of(yaml.safe_load((CHART / "values.yaml").read_text())), set(), path)
             self.assertEqual(render(f"--values={path}"), render(), path)
 
+    def test_an_upgrade_sets_the_number_of_replicas(self):
+        for value, replicas in {"1": 1, "null": 1, "0": 0}.items():
+            objects = render(f"--set=replicas={value},persistence.enabled=true")
+            self.assertEqual(one(objects, "Deployment")["spec"].get("replicas"), replicas, value)
+            self.assertIn("PersistentVolumeClaim", [item["kind"] for item in objects], value)
+
     def test_a_standby_is_ready_before_a_monitor_stops(self):
         objects = self.cases["fleet"]
         spec = one(objects, "Deployment")["spec"]

@@ -107,7 +107,7 @@ spec:
   selector:
     matchLabels: {{- include "etcd-monitor.selector" . | nindent 6 }}
 {{- end }}
-{{- with .Values.persistence }}{{ if and .enabled (not .existingClaim) (not .hostPath) (eq (int $.Values.replicas) 1) }}
+{{- with .Values.persistence }}{{ if and .enabled (not .existingClaim) (not .hostPath) (le (int $.Values.replicas) 1) }}
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim

@@ -24,8 +24,9 @@ metadata:
   namespace: {{ .Release.Namespace }}
   labels: {{- include "etcd-monitor.labels" . | nindent 4 }}
 spec:
+  # Also for one monitor, or an upgrade would leave a Deployment that was scaled down at 0.
+  replicas: {{ ternary 1 (int .Values.replicas) (kindIs "invalid" .Values.replicas) }}
   {{- if $hasStandby }}
-  replicas: {{ .Values.replicas }}
   strategy:
     type: RollingUpdate
     # A new monitor is a standby before an old one stops, except where both would need the node's port.
