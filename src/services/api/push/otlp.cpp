@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <chrono>
 #include <cmath>
 #include <utility>
@@ -29,11 +30,17 @@ void write_attribute(JsonWriter& out, std::string_view name, std::string_view va
   out.begin_object().member("stringValue", value).end_object().end_object();
 }
 
+std::string unix_nanoseconds(WallTime time) {
+  return fmt::format("{}", std::chrono::nanoseconds(time.time_since_epoch()).count());
+}
+
 class OtlpWriter final : public PushWriter {
  public:
   explicit OtlpWriter(PushOrigin origin)
       : instance_(std::move(origin.instance)),
-        at_(fmt::format("{}", std::chrono::nanoseconds(origin.at.time_since_epoch()).count())) {}
+        at_(unix_nanoseconds(origin.at)),
+        // The wall clock may have been set back since then.
+        counted_since_(unix_nanoseconds(std::min(origin.counted_since, origin.at))) {}
 
   std::vector<std::string> take() override {
     end_request();
@@ -81,7 +88,10 @@ class OtlpWriter final : public PushWriter {
   JsonWriter& begin_point(std::string_view labels) {
     out_.begin_object().key("attributes").begin_array();
     for (const auto& [name, value] : split_labels(labels)) write_attribute(out_, name, value);
-    return out_.end_array().member("timeUnixNano", at_);
+    out_.end_array();
+    if (family().kind == Kind::kCounter || family().kind == Kind::kHistogram)
+      out_.member("startTimeUnixNano", counted_since_);
+    return out_.member("timeUnixNano", at_);
   }
   void begin_request() {
     out_.begin_object().key("resourceMetrics").begin_array().begin_object();
@@ -104,6 +114,7 @@ class OtlpWriter final : public PushWriter {
 
   std::string instance_;
   std::string at_;
+  std::string counted_since_;
   JsonWriter out_;
   bool in_family_ = false;
   std::vector<std::string> bodies_;

@@ -15,8 +15,9 @@ TEST(Otlp, WritesEveryKind) {
   auto& histogram = registry.histogram("etcdmon_wait_seconds", "Waits.", {0.1, 1});
   histogram.observe(0.5);
   histogram.observe(5);
-  const auto writer =
-      otlp_format().writer({.at = WallTime(std::chrono::seconds(7)), .instance = "here"});
+  const auto writer = otlp_format().writer({.at = WallTime(std::chrono::seconds(7)),
+                                            .instance = "here",
+                                            .counted_since = WallTime(std::chrono::seconds(2))});
   append_registry(*writer, registry);
   const auto bodies = writer->take();
   ASSERT_EQ(bodies.size(), 1U);
@@ -27,12 +28,13 @@ TEST(Otlp, WritesEveryKind) {
     {"name": "etcdmon_sent_bytes_total", "description": "Sent.", "unit": "By",
      "sum": {"aggregationTemporality": 2, "isMonotonic": true, "dataPoints": [
        {"attributes": [{"key": "cluster", "value": {"stringValue": "prod"}}],
-        "timeUnixNano": "7000000000", "asInt": "2"}]}},
+        "startTimeUnixNano": "2000000000", "timeUnixNano": "7000000000", "asInt": "2"}]}},
     {"name": "etcdmon_things", "description": "Things.", "unit": "",
      "gauge": {"dataPoints": [{"attributes": [], "timeUnixNano": "7000000000", "asDouble": 1.5}]}},
     {"name": "etcdmon_wait_seconds", "description": "Waits.", "unit": "s",
      "histogram": {"aggregationTemporality": 2, "dataPoints": [
-       {"attributes": [], "timeUnixNano": "7000000000", "count": "2", "sum": 5.5,
+       {"attributes": [], "startTimeUnixNano": "2000000000", "timeUnixNano": "7000000000",
+        "count": "2", "sum": 5.5,
         "bucketCounts": ["0", "1", "1"], "explicitBounds": [0.1, 1.0]}]}}])json"));
   EXPECT_TRUE(writer->take().empty());
 }

@@ -73,7 +73,7 @@ Task<> Push::run() {
 }
 
 Task<> Push::collect() {
-  const auto writer = format_.writer({SystemClock{}.now().wall, options_.instance});
+  const auto writer = format_.writer({SystemClock{}.now().wall, options_.instance, started_at_});
   co_await parts_.write_series(*writer);
   auto bodies = writer->take();
   for (auto& body : bodies) {

@@ -50,6 +50,7 @@ class PushWriter : public ExpositionWriter {
 struct PushOrigin {
   WallTime at;
   std::string instance;
+  WallTime counted_since{};  ///< when counters and histograms were zero
 };
 
 struct PushFormat {
@@ -92,6 +93,7 @@ class Push {
   PushOptions options_;
   PushFormat format_;
   Parts parts_;
+  WallTime started_at_ = SystemClock{}.now().wall;  ///< a push is created when the monitor starts
   std::deque<std::string> waiting_;
   std::size_t waiting_bytes_ = 0;
   metrics::Counter& dropped_;
