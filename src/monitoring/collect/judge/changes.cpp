@@ -370,13 +370,36 @@ bool is_minority(int voters, int of) {
   return of - voters >= 2 && voters < of / 2 + 1;
 }
 
+// The user has chosen the members of a restore that this program planned.
+void report_smaller_cluster(const CheckContext& context, ClusterMemory& cluster) {
+  const auto& seen = context.input.observation;
+  if (!seen.membership.members.empty() &&
+      model::was_restored_by_plan(seen.membership.members.front(), seen.at.wall)) {
+    cluster.majority_removed.reset();
+    cluster.safe_voters = 0;
+    return;
+  }
+  cluster.majority_removed = ReportedChange{
+      context.input.now,
+      fmt::format("The cluster {} has only {} of its {} members left: it was replaced by a smaller "
+                  "cluster.",
+                  context.input.cluster(), cluster.voters, cluster.safe_voters),
+      "It has a new cluster ID, so it was restored from a snapshot or created again. There are "
+      "fewer copies of the data now."};
+}
+
 void find_removed_majority(const CheckContext& context, ClusterMemory& cluster) {
   const int voters = context.input.voters;
-  if (voters == 0 || !context.input.observation.membership.confirmed_at) return;
+  const auto& seen = context.input.observation;
+  if (voters == 0 || !seen.membership.confirmed_at) return;
   const int before = std::exchange(cluster.voters, voters);
+  const auto id = seen.membership.cluster_id.value_or(cluster.voters_of);
+  const auto old_id = std::exchange(cluster.voters_of, id);
   if (before >= kSafeVoters) cluster.safe_voters = before;
   if (voters >= kSafeVoters) cluster.majority_removed.reset();
   if (voters >= std::min(before, kSafeVoters) || !is_minority(voters, cluster.safe_voters)) return;
+  // Removals and --force-new-cluster keep the cluster ID.
+  if (!old_id.none() && id != old_id) return report_smaller_cluster(context, cluster);
   // etcd removes one member at a time. But the monitor may not have seen each step.
   const bool is_sudden = is_minority(voters, before);
   cluster.majority_removed = ReportedChange{

@@ -224,6 +224,35 @@ void resume_with(const DataStep& now, test::TestCluster& cluster,
   cluster.run(30);
 }
 
+TEST(FewerMembers, AreBlamedOnForceOnlyIfTheClusterIdIsTheSame) {
+  const struct {
+    const char* name;
+    ClusterId id;
+    bool is_our_plan;
+    const char* detail;  // nullptr: no verdict
+  } table[] = {{"forced", ClusterId{77}, false, "--force-new-cluster"},
+               {"restored", ClusterId{88}, false, "It has a new cluster ID, so it was restored"},
+               {"restored with our plan", ClusterId{88}, true, nullptr}};
+  for (const auto& row : table) {
+    test::TestCluster cluster(3);
+    cluster.run(31);
+    cluster.remove("b");
+    cluster.remove("c");
+    auto& list = cluster.observation.membership;
+    list.cluster_id = row.id;
+    if (row.is_our_plan) {
+      model::MemberEntry entry{{}, "d", {"http://d:2380"}, {}, true};
+      entry.id =
+          *model::initial_member_id(entry, model::restore_token(cluster.observation.at.wall));
+      list.members.insert(list.members.begin(), entry);
+    }
+    cluster.run(5);
+    ASSERT_EQ(cluster.has(model::Check::kMajorityRemoved), row.detail != nullptr) << row.name;
+    if (row.detail == nullptr) continue;
+    EXPECT_THAT(cluster.verdict(model::Check::kMajorityRemoved).detail, HasSubstr(row.detail));
+  }
+}
+
 TEST(DataAtRisk, NeedsProof) {
   const struct {
     const char* name;

@@ -155,6 +155,7 @@ void restore_known_cluster(JudgeState& state, const model::KnownCluster& known) 
   state.cluster.revision = known.revision;
   state.cluster.before_restart =
       DataPosition{.cluster = known.id, .applied = known.applied, .revision = known.revision};
+  state.cluster.voters_of = known.id;
   state.cluster.voters =
       static_cast<int>(std::ranges::count(known.members, false, &model::MemberEntry::learner));
   for (const auto& member : known.members)

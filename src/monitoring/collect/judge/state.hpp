@@ -198,6 +198,7 @@ enum class DataChange : std::uint8_t { kNone, kLost, kReturned };
 /// What the cluster was like before (changes.cpp).
 struct ClusterMemory {
   int voters = 0;             ///< in the last list that quorum confirmed
+  ClusterId voters_of;        ///< the cluster of that list
   int safe_voters = 0;        ///< in the last one with enough voters to survive a failure
   std::int64_t revision = 0;  ///< that a majority of the voters has had
   std::optional<ReportedChange> majority_removed;
