@@ -101,6 +101,8 @@ bool follows_in_time(const LoggedProblem& cause, const LoggedProblem& effect) {
 bool explains(const LoggedProblem& cause, const LoggedProblem& effect) {
   if (cause.message == effect.message || !follows_in_time(cause, effect) || is_ordinary(cause))
     return false;
+  // A rejected visitor does not affect the members, and a harmless one would have come anyway.
+  if (cause.is_of_visitor || (effect.is_of_visitor && is_ordinary(effect))) return false;
   if (!leads_to(cause.message->kind, effect.message->kind)) return false;
   if (reaches_others(effect.message->kind)) return true;
   // A slow disk can cost the leader, but it does not explain a damaged file or a crash.

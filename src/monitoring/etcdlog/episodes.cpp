@@ -36,6 +36,7 @@ void Episodes::Episode::add(const Episode& other) {
   last = std::max(last, other.last);
   count += other.count;
   members |= other.members;
+  caller = std::max(caller, other.caller);
 }
 
 Duration Episodes::Episode::distance_to(const Episode& other) const {
@@ -118,7 +119,9 @@ bool Episodes::add(const KnownMessage& message, std::string_view line, std::opti
   if (message.at_start == AtStart::kBegins && index < kMostMembers) {
     if (const auto host = peer_host_in(line); !host.empty()) writer.host = host;
   }
-  Episode lines{.first = at, .last = at, .count = 1};
+  Episode lines{.first = at, .last = at, .count = 1, .caller = Caller::kPossibleMember};
+  if (message.kind == model::CauseKind::kCertificate && message.severity != model::Severity::kInfo)
+    lines.caller = writer.rejections.add(line, at);
   lines.members.set(index);
   auto& episode = follow_start(writer, message, at) ? writer.held[&message]
                                                     : episode_for({&message, *variant}, lines);
@@ -129,7 +132,7 @@ bool Episodes::add(const KnownMessage& message, std::string_view line, std::opti
   return true;
 }
 
-std::vector<LoggedProblem> Episodes::problems() const {
+std::vector<LoggedProblem> Episodes::problems(bool is_excerpt) const {
   auto all = episodes_;
   for (const auto& writer : writers_) {
     for (const auto& [message, lines] : writer.held) all[{message, 0}].push_back(lines);
@@ -149,13 +152,16 @@ std::vector<LoggedProblem> Episodes::problems() const {
         if (episode.members[i] && !writers_[i].name.empty())
           members.insert(excerpt_of(writers_[i].name));
       }
-      problems.push_back({.message = kind.first,
-                          .variant = kind.second,
-                          .members = {members.begin(), members.end()},
-                          .first = episode.first,
-                          .last = episode.last,
-                          .count = episode.count,
-                          .line = std::move(episode.line)});
+      const auto caller = is_excerpt ? Caller::kPossibleMember : episode.caller;
+      problems.push_back(
+          {.message = caller == Caller::kPeerPortVisitor ? &peer_port_visit() : kind.first,
+           .variant = kind.second,
+           .members = {members.begin(), members.end()},
+           .first = episode.first,
+           .last = episode.last,
+           .count = episode.count,
+           .line = std::move(episode.line),
+           .is_of_visitor = caller != Caller::kPossibleMember});
     }
   }
   return problems;

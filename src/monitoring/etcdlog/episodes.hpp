@@ -13,6 +13,7 @@
 
 #include "base/clock.hpp"
 #include "etcdlog/explanation.hpp"
+#include "etcdlog/rejections.hpp"
 
 namespace etcdmon::etcdlog {
 
@@ -33,8 +34,8 @@ class Episodes {
   bool add(const KnownMessage& message, std::string_view line, std::optional<WallTime> at,
            std::string_view member);
 
-  /// One for each episode.
-  std::vector<LoggedProblem> problems() const;
+  /// One for each episode. `is_excerpt`: the log is too short to show whether a line is repeated.
+  std::vector<LoggedProblem> problems(bool is_excerpt) const;
   /// The host in the peer URL of a member in problems(). Empty: the log does not show it.
   std::string_view host_of(std::string_view member) const;
   /// A sentence for each limit that was reached.
@@ -48,6 +49,7 @@ class Episodes {
     std::uint64_t count = 0;
     std::bitset<kMostMembers + 1> members{};
     std::string line{};
+    Caller caller = Caller::kPeerPortVisitor;  ///< the highest of its lines
 
     void add(const Episode& other);
     Duration distance_to(const Episode& other) const;
@@ -59,6 +61,7 @@ class Episodes {
     std::optional<WallTime> started{};
     std::set<model::CauseKind> settled{};  ///< since it started
     std::map<const KnownMessage*, Episode> held{};
+    Rejections rejections{};
   };
 
   std::size_t index_of(std::string_view member);

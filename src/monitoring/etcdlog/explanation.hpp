@@ -33,6 +33,7 @@ struct LoggedProblem {
   std::optional<std::size_t> cause{};  ///< index of the problem that probably led to it
   NextStep next{};
   Standing standing = Standing::kOpen;
+  bool is_of_visitor = false;  ///< etcd rejected a program that is not a member, see Caller
 };
 
 /// A warning or error that is not among known_messages().

@@ -87,6 +87,9 @@ TEST(KnownMessages, ExplainLinesOfBugReports) {
 
 // An empty message: the line is not known.
 constexpr ReportedLine kLinesInContext[] = {
+    {"lease keepalive failed: rpc error: code = Unknown desc = not a primary lessor",
+     "not a primary lessor"},
+    {"panic: unmarshal should never fail (proto: Entry: illegal tag 0 (wire type 0))", "panic: "},
     {"etcd[15007]: unexpected fault address 0x7f232c01f000", "unexpected fault address"},
     {"W | auth: failed to parse jwt token: crypto/rsa: verification error", "signature is invalid"},
     {R"({"level":"warn","msg":"failed to parse a JWT token","error":"token is expired"})",

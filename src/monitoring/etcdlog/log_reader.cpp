@@ -1,6 +1,7 @@
 #include "etcdlog/log_reader.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -20,7 +21,8 @@ namespace etcdmon::etcdlog {
 
 namespace {
 
-constexpr std::size_t kMostUnknown = 500;  ///< different messages of each level
+constexpr std::size_t kMostUnknown = 500;        ///< different messages of each level
+constexpr std::chrono::seconds kShortestLog{1};  ///< anything shorter is an excerpt
 constexpr std::size_t kMostWaitingBytes = std::size_t{1} << 20U;
 
 bool is_slow_request(const KnownMessage& message) {
@@ -142,7 +144,7 @@ void LogReader::count_unknown(std::string_view line, SourceLevel level) {
 
 void LogReader::add_findings(Explanation& explanation, std::size_t limit) const {
   auto& problems = explanation.problems;
-  problems = episodes_.problems();
+  problems = episodes_.problems(!totals_.first || *totals_.last - *totals_.first < kShortestLog);
   link_causes(problems);
   merge_episodes(problems);
   const auto others =

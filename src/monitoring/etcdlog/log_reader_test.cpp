@@ -61,6 +61,60 @@ TEST_F(LogsOfMembers, AreMergedByTimeAsCausesAndEffects) {
                           "failure [m2] x1"));
 }
 
+// `count` lines from 10:00:10 on, `pause_ms` apart, and a stop of the member after them.
+std::string rejections_before_stop(std::string_view port, std::string_view error, int count,
+                                   int pause_ms) {
+  const auto first = *parse_rfc3339("2026-03-01T10:00:10Z");
+  std::string log;
+  for (int i = 0; i < count; ++i) {
+    const auto ms = i * pause_ms;
+    log += fmt::format(
+        R"({{"level":"warn","ts":"{}.{:03}Z","msg":"rejected connection{}","remote-addr":"10.0.0.2:{}","error":"{}"}})"
+        "\n",
+        to_rfc3339(first + std::chrono::seconds(ms / 1000)).substr(0, 19), ms % 1000, port,
+        40'000 + i, error);
+  }
+  return log +
+         R"({"level":"info","ts":"2026-03-01T10:01:30Z","msg":"received signal; shutting down"})";
+}
+
+TEST(RejectedConnections, AreAFaultOfTheClusterOnlyIfTheyAreRetriedAsByAMember) {
+  constexpr std::string_view kPeer = " on peer endpoint";
+  constexpr std::string_view kName = "tls: 10.0.0.2 does not match any of DNSNames [a.test]";
+  constexpr std::string_view kAuthority = "x509: certificate signed by unknown authority";
+  const struct {
+    const char* name;
+    std::string log;
+    std::size_t findings;
+    bool explains_stop;
+  } table[] = {
+      {"the monitor, once", rejections_before_stop(kPeer, kName, 1, 0), 1, false},
+      {"the monitor, during a fault", rejections_before_stop(kPeer, kAuthority, 12, 5'000), 1,
+       false},
+      {"the monitor, at etcd 3.4", rejections_before_stop("", kName, 1, 0), 1, false},
+      {"a client or the monitor", rejections_before_stop("", kAuthority, 1, 0), 2, false},
+      {"a member", rejections_before_stop(kPeer, kName, 40, 100), 2, true},
+  };
+  for (const auto& row : table) {
+    LogReader reader({TimeZone::utc(), *parse_rfc3339("2026-03-02")});
+    reader.add(row.log);
+    reader.end();
+    const auto problems = reader.explain(20).problems;
+    ASSERT_EQ(problems.size(), row.findings) << row.name;
+    EXPECT_EQ(problems.back().message->name(), "received signal; shutting down") << row.name;
+    EXPECT_EQ(problems.back().cause.has_value(), row.explains_stop) << row.name;
+    const auto links = reader.explain(20).starts.at("").at(0).links;
+    EXPECT_EQ(links.at(0).is_of_visitor, !row.explains_stop) << row.name;
+  }
+}
+
+TEST_F(LogsOfMembers, ExplainTheErrorOfASingleRejection) {
+  const auto log =
+      rejections_before_stop(" on peer endpoint", "x509: certificate is valid for a, not b", 1, 0);
+  EXPECT_EQ(explain(log.substr(0, log.find('\n'))).problems.at(0).message->severity,
+            model::Severity::kCritical);
+}
+
 TEST(KindsOfCause, AreThoseOfTheDiagnosis) {
   const std::vector<std::pair<std::string, std::string>> cases{
       {"slow fdatasync", "disk"},

@@ -140,6 +140,19 @@ std::vector<KnownMessage> refused_requests() {
 
 std::vector<KnownMessage> interrupted_requests() {
   return {
+      {.texts = {{"not a primary lessor"}},
+       .level = SourceLevel::kError,
+       .kind = CauseKind::kErrors,
+       .severity = Severity::kWarning,
+       .headline = "A lease was not renewed, because the member is no longer the leader.",
+       .meaning =
+           "Only the leader renews leases. This member has lost the leadership, or could not "
+           "confirm it because its disk stalled or it was cut off. The lease has not expired.",
+       .next = "Make the client renew the lease again, at another member. If this happens often, "
+               "look for elections and slow disks at that time.",
+       .command = kShowStatus,
+       .runbook = "etcdHighNumberOfLeaderChanges",
+       .sample = "rpc error: code = Unknown desc = not a primary lessor"},
       {.texts = {{"etcdserver: server stopped"}},
        .level = SourceLevel::kError,
        .kind = CauseKind::kMember,

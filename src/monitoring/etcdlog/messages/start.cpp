@@ -217,6 +217,23 @@ std::vector<KnownMessage> start_messages() {
        .lookup = Lookup::kLog,
        .runbook = "KnownBadVersion",
        .sample = "panic: detected disallowed v2 WAL for stage --v2-deprecation=write-only"},
+      // etcd 3.4 to 3.6 write the same words for damaged data, with another error in brackets.
+      {.texts = {{"unmarshal should never fail (proto:", 7, 7}},
+       .with = {"invalid UTF-8", "cannot parse invalid wire-format data"},
+       .level = SourceLevel::kPanic,
+       .kind = CauseKind::kChange,
+       .severity = Severity::kCritical,
+       .headline = "etcd 3.7 cannot decode an entry of its write-ahead log.",
+       .meaning = "etcd does not start. At the first start with 3.7.0 to 3.7.3, the data is "
+                  "probably intact: those releases cannot replay the entries that 3.5 wrote after "
+                  "the last Raft snapshot.",
+       .next = "Keep the data, and install 3.7.4 or newer. Otherwise start 3.6 again with "
+               "`--snapshot-count=1`, write a few keys, and remove the flag before you retry the "
+               "upgrade. Do the same on the other members first.",
+       .lookup = Lookup::kLog,
+       .runbook = "KnownBadVersion",
+       .sample =
+           "panic: unmarshal should never fail (proto: cannot parse invalid wire-format data)"},
       {.texts = {{"discovery failed"}, {"listener failed"}},
        .level = SourceLevel::kFatal,
        .kind = CauseKind::kChange,

@@ -183,12 +183,18 @@ void read_link_error(Start& start, string_view line) {
 
 // Clients are rejected with the same words, so the address decides later whether this is a peer.
 void read_rejection(Start& start, string_view line) {
-  static const Pattern kAddress(R"((?:"remote-addr":"|connection from ")([\w.:\[\]]+):\d+")");
   const auto fault = link_fault_in(line);
-  std::string address;
-  if (fault && *fault != PeerFault::kUnreachable && !contains(line, "on client endpoint") &&
-      kAddress.find(line, address))
-    keep_link(start, {*fault, {}, address, message_of(line), start.last});
+  const auto host = rejected_host(line);
+  if (!fault || *fault == PeerFault::kUnreachable || contains(line, "on client endpoint") ||
+      host.empty())
+    return;
+  const bool has_retried = start.rejections.add(line, start.last) == Caller::kPossibleMember;
+  // The first lines of each burst, and a visitor on the same host, do not replace a member's error.
+  const bool is_known = std::ranges::any_of(start.links, [&host](const LinkError& old) {
+    return old.peer.none() && old.url == host && !old.is_of_visitor;
+  });
+  if (has_retried || !is_known)
+    keep_link(start, {*fault, {}, host, message_of(line), start.last, !has_retried});
 }
 
 void read_active_peer(Start& start, string_view line) {

@@ -12,6 +12,7 @@
 #include "base/ids.hpp"
 #include "etcdlog/known_message.hpp"
 #include "etcdlog/line.hpp"
+#include "etcdlog/rejections.hpp"
 #include "etcdlog/start/settings.hpp"
 #include "model/peer_fault.hpp"
 
@@ -25,6 +26,8 @@ struct LinkError {
   std::string url{};    ///< for a connection that the peer opened, only its address
   std::string quote{};  ///< printable
   std::optional<WallTime> at{};
+  /// Its connection was rejected, and it did not retry as a running member would.
+  bool is_of_visitor = false;
 };
 
 /// Who ended a process that did not fail by itself.
@@ -64,6 +67,7 @@ struct Start {
   bool could_not_join = false;       ///< it has given up waiting for a quorum at least once
   bool waits_for_lock = false;
   std::vector<LinkError> links{};
+  Rejections rejections{};
   ClusterId other_cluster{};  ///< of a peer that it rejected for that reason
 
   std::string failure{};        ///< the line with which it gave up, without escapes; never printed

@@ -76,6 +76,8 @@ std::vector<Link> find_links(const Situation& situation, const Subjects& open) {
       if (to == &from || (is_incoming && !is_peer) || is_outdated(error, to) ||
           !(is_open(&from) || is_open(to)))
         continue;
+      // A member that fails to join tries once, like this program when it asks the peer ports.
+      if (error.is_of_visitor && (to == nullptr || !to->start().has_failed())) continue;
       if (from.progress() == Progress::kDown && !is_open(&from)) continue;
       const auto url = is_incoming && to != nullptr ? to->peer_url() : error.url;
       links.push_back({&from, to, to != nullptr ? to->name() : name_at(from, error.url), url,
