@@ -6,6 +6,7 @@
 
 #include "membership/plan.hpp"
 #include "model/texts.hpp"
+#include "net/endpoint.hpp"
 
 namespace etcdmon::membership {
 
@@ -49,6 +50,37 @@ Result<const MemberState*> find_member(const ClusterState& state, const std::str
   return found;
 }
 
+bool uses_port(const std::vector<std::string>& urls, std::uint16_t port) {
+  return std::ranges::any_of(urls, [port](const std::string& url) {
+    const auto endpoint = net::parse_endpoint(url);
+    return endpoint && endpoint->port == port;
+  });
+}
+
+// etcd accepts any peer URL, and the mistake would show only when the new member cannot join.
+Result<void> check_peer_ports(const ClusterState& state, const NewMember& joining) {
+  for (const auto& url : joining.peer_urls) {
+    const auto peer = net::parse_endpoint(url);
+    if (!peer) continue;
+    const auto any_member_has_it = [&](std::vector<std::string> MemberState::* urls) {
+      return std::ranges::any_of(state.members, [&](const MemberState& member) {
+        return uses_port(member.*urls, peer->port);
+      });
+    };
+    if (any_member_has_it(&MemberState::peer_urls)) continue;
+    const bool is_client_port = joining.client_urls.empty()
+                                    ? any_member_has_it(&MemberState::client_urls)
+                                    : std::ranges::count(joining.client_urls, url) > 0;
+    if (!is_client_port) continue;
+    const auto& known = state.members.front();
+    return invalid(fmt::format(
+        "--peer-urls: {} has the port for clients. Use the port for peers, as in {} of {}. If "
+        "the new member serves its clients at another port, set --client-urls",
+        url, fmt::join(known.peer_urls, ","), known.title()));
+  }
+  return {};
+}
+
 // A name that occurs twice makes --initial-cluster invalid, and an address belongs to one member.
 Result<void> check_is_free(const ClusterState& state, const NewMember& joining,
                            const MemberState* leaving) {
@@ -64,7 +96,7 @@ Result<void> check_is_free(const ClusterState& state, const NewMember& joining,
       return invalid(fmt::format("{} already has this name; the new member needs a different one",
                                  member.title()));
   }
-  return {};
+  return check_peer_ports(state, joining);
 }
 
 // etcd splits --initial-cluster at some of these characters, and decodes others.

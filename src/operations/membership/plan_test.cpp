@@ -39,6 +39,12 @@ MemberState unstarted(std::uint64_t number) {
   return member;
 }
 
+MemberState serving_leader() {
+  auto member = leader(1);
+  member.client_urls = {"http://10.0.0.1:2379"};
+  return member;
+}
+
 MemberState lagging(std::uint64_t number) {
   auto member = voter(number);
   member.applied_index = 10;
@@ -166,6 +172,20 @@ INSTANTIATE_TEST_SUITE_P(
                  {Kind::kAdd, "m4", {.peer_urls = {url_of(1)}}},
                  {{leader(1)}},
                  "m1 (a1) already has the address http://10.0.0.1:2380"},
+        PlanCase{"AddWithTheClientPort",
+                 {Kind::kAdd, "m4", {.peer_urls = {"http://10.0.0.4:2379"}}},
+                 {{serving_leader()}},
+                 "http://10.0.0.4:2379 has the port for clients"},
+        PlanCase{"ReplaceWithTheClientPort",
+                 {Kind::kReplace, "m2", {.peer_urls = {"http://10.0.0.4:2379"}}},
+                 {{serving_leader(), voter(2, false), voter(3)}},
+                 "http://10.0.0.4:2379 has the port for clients"},
+        PlanCase{"AddWithOtherPorts",
+                 {Kind::kAdd,
+                  "m4",
+                  {.peer_urls = {"http://10.0.0.4:2379"}, .client_urls = {"http://10.0.0.4:4001"}}},
+                 {{serving_leader()}},
+                 "add start promote"},
         PlanCase{"RemoveAFollower", remove_m2(), {{leader(1), voter(2), voter(3)}}, "remove:a2"},
         PlanCase{"RemoveTheLeader",
                  remove_m2(),
