@@ -69,6 +69,30 @@ std::optional<Release> release_before_upgrade(int minor, const model::ClusterTra
   return safest && needed != nullptr ? std::max(*safest, needed->least) : safest;
 }
 
+// nullptr: the upgrade does not have that risk.
+const FaultyStart* faulty_start_of(const UpgradeFacts& facts) {
+  return enters_minor(facts, facts.target.minor) ? faulty_start(facts.target.minor) : nullptr;
+}
+
+// The release of the target's minor version that should be installed.
+std::optional<Release> safest_target(const UpgradeFacts& facts) {
+  const auto safest = safest_release(facts.target.minor, traits_of(facts));
+  const auto* const start = faulty_start_of(facts);
+  return safest && start != nullptr ? std::max(*safest, start->fixed) : safest;
+}
+
+// No call shows what the write-ahead log contains, so only the release can rule the fault out.
+void check_first_start(const UpgradeFacts& facts, UpgradeIssues& issues) {
+  const auto* const start = faulty_start_of(facts);
+  if (start == nullptr || facts.target >= start->fixed) return;
+  const auto advised = to_string(safest_target(facts).value_or(start->fixed));
+  issues.push_back({Consequence::kEndangers,
+                    fmt::format("Before {}, etcd 3.{} {}.", to_string(start->fixed),
+                                facts.target.minor, start->fault),
+                    fmt::format("Install {0} or newer, and check again with --to={0}.", advised),
+                    start->source});
+}
+
 // The caller refuses a target of an earlier minor version.
 void check_downgrade(const UpgradeFacts& facts, UpgradeIssues& issues) {
   const auto& target = facts.target;
@@ -159,13 +183,14 @@ void check_known_faults(const UpgradeFacts& facts, UpgradeIssues& issues) {
                   "is done.",
          kChangelogs});
   }
-  const auto safest = safest_release(facts.target.minor, traits);
+  const auto safest = safest_target(facts);
   if (!safest) return;
   // No release of an old branch is without security faults.
   const bool has_safe_release = model::safe_patch({3, facts.target.minor}, traits).has_value();
   const auto fix = fmt::format("Install {} or newer.", to_string(*safest));
   if (facts.target.patch < 0) {
-    if (!has_safe_release) return;
+    // check_first_start() names the release.
+    if (!has_safe_release || faulty_start_of(facts) != nullptr) return;
     issues.push_back({Consequence::kNote,
                       fmt::format("The first release of {} without known bugs is {}.",
                                   to_string(facts.target), to_string(*safest)),
@@ -359,6 +384,23 @@ void check_backup(const UpgradeFacts& facts, UpgradeIssues& issues) {
   }
 }
 
+// A note, because the monitor may run on another host, or use the etcd that is being upgraded.
+void check_verification(const UpgradeFacts& facts, UpgradeIssues& issues) {
+  const int minor = facts.target.minor;
+  if (!enters_minor(facts, minor) || facts.can_verify_backups != false) return;
+  issues.push_back(
+      {Consequence::kNote,
+       fmt::format("Backups taken after the upgrade cannot be verified without etcd 3.{}, and this "
+                   "host does not have it.",
+                   minor),
+       fmt::format(
+           "Where the monitor runs, install etcd, etcdctl and etcdutl of 3.{} in a directory of "
+           "their own, and add it to `backup.verify.etcd_dir`. Keep the old programs for "
+           "older backups.",
+           minor),
+       {}});
+}
+
 void describe_downgrade(const UpgradeFacts& facts, UpgradeIssues& issues) {
   const int minor = facts.target.minor;
   if (!enters_minor(facts, minor) || downgrade_guide(minor).empty()) return;
@@ -409,8 +451,10 @@ std::vector<UpgradeIssue> check_upgrade(const UpgradeFacts& facts) {
   check_v2_data(facts, issues);
   check_flags(facts, issues);
   check_endpoints(facts, issues);
+  check_first_start(facts, issues);
   check_known_faults(facts, issues);
   check_backup(facts, issues);
+  check_verification(facts, issues);
   describe_downgrade(facts, issues);
   std::ranges::stable_sort(issues, {}, &UpgradeIssue::effect);
   return issues;

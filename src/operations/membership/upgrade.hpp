@@ -28,6 +28,9 @@ struct UpgradeFacts {
   std::optional<WallTime> last_backup{};
   /// The members in the database, from a snapshot; nullopt: unknown.
   std::optional<std::vector<model::MemberEntry>> stored_members{};
+  /// Whether this host has the programs that verify backups of `target`; nullopt: none are
+  /// verified.
+  std::optional<bool> can_verify_backups{};
 };
 
 struct UpgradeIssue {

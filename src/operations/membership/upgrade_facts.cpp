@@ -32,6 +32,15 @@ constexpr std::array kNeededReleases{
                   "etcd.io: Upgrade etcd from v3.6 to v3.7"},
 };
 
+// 3.5 writes a v2 request to the log whenever a member starts. 3.6 converts those, and 3.7 replays
+// all entries after the last Raft snapshot.
+constexpr std::array kFaultyStarts{
+    FaultyStart{{3, 7, 4},
+                "panics at startup if the write-ahead log (WAL) still has entries of 3.5 after "
+                "the last Raft snapshot, which is likely soon after an upgrade from 3.5",
+                "etcd's CHANGELOG-3.7, v3.7.4"},
+};
+
 constexpr std::string_view kMigrateV2 = "migrate or delete the v2 data, then remove the flag";
 constexpr std::string_view kNewName = "use the name without `experimental-`, or --feature-gates";
 
@@ -73,6 +82,12 @@ std::string_view guide_in(const std::array<std::string_view, 3>& guides, int min
 const NeededRelease* needed_release(int to_minor) {
   const auto* const found = std::ranges::find(kNeededReleases, to_minor, &NeededRelease::to_minor);
   return found == kNeededReleases.end() ? nullptr : found;
+}
+
+const FaultyStart* faulty_start(int to_minor) {
+  const auto* const found = std::ranges::find(
+      kFaultyStarts, to_minor, [](const FaultyStart& start) { return start.fixed.minor; });
+  return found == kFaultyStarts.end() ? nullptr : found;
 }
 
 const RemovedFlag* removed_flag(std::string_view flag, int minor) {

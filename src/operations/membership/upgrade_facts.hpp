@@ -20,6 +20,14 @@ struct NeededRelease {
 };
 const NeededRelease* needed_release(int to_minor);
 
+/// The first releases of a minor version may fail on the data of the previous one.
+struct FaultyStart {
+  Release fixed{};  ///< the first release without the fault
+  std::string_view fault;
+  std::string_view source;
+};
+const FaultyStart* faulty_start(int to_minor);
+
 /// etcd 3.`since_minor` and newer do not start with this flag.
 struct RemovedFlag {
   /// Without dashes; a '*' at the end stands for any text. "name=value": only this value.

@@ -201,7 +201,7 @@ INSTANTIATE_TEST_SUITE_P(
         UpgradeCase{"LearnerOf3_6",
                     [](Cluster& c) {
                       c.view = running("3.6.14");
-                      c.target = "3.7.1";
+                      c.target = "3.7.4";
                       c.view.observation.membership.members[2].learner = true;
                     },
                     ""},
@@ -272,6 +272,40 @@ INSTANTIATE_TEST_SUITE_P(
                     "endangers: etcd 3.6.4 has known bugs: defragmenting while"}),
     testing::PrintToStringParamName());
 
+TEST(UpgradeAdvice, AvoidsReleasesThatPanicOnOldLogEntries) {
+  const struct {
+    const char* from;
+    const char* target;
+    bool is_at_risk;
+  } table[] = {{"3.6.14", "3.7", true},    {"3.6.14", "3.7.1", true}, {"3.6.14", "3.7.3", true},
+               {"3.6.14", "3.7.4", false}, {"3.7.0", "3.7.1", false}, {"3.5.33", "3.6", false}};
+  for (const auto& [from, target, is_at_risk] : table) {
+    const Cluster cluster{.view = running(from), .target = target};
+    EXPECT_EQ(cluster.issues().starts_with("endangers: Before 3.7.4, etcd 3.7 panics"), is_at_risk)
+        << from << " to " << target;
+  }
+  const auto view = running("3.6.14");
+  for (const auto& issue : check_upgrade({.view = view, .target = {3, 7}}))
+    EXPECT_THAT(issue.fix, testing::Not(HasSubstr("3.7.1")));
+}
+
+TEST(UpgradeAdvice, SaysIfNewBackupsCannotBeVerified) {
+  const struct {
+    Release target;
+    std::optional<bool> can_verify;
+    int notes;
+  } table[] = {{{3, 6}, false, 1}, {{3, 6}, true, 0}, {{3, 6}, {}, 0}, {{3, 5, 34}, false, 0}};
+  const auto view = running("3.5.33");
+  for (const auto& [target, can_verify, notes] : table) {
+    const auto issues =
+        check_upgrade({.view = view, .target = target, .can_verify_backups = can_verify});
+    const auto is_about_it = [](const UpgradeIssue& issue) {
+      return issue.text.find("cannot be verified without etcd 3.") != std::string::npos;
+    };
+    EXPECT_EQ(std::ranges::count_if(issues, is_about_it), notes) << to_string(target);
+  }
+}
+
 TEST(UpgradeAdvice, SaysHowToGoBack) {
   const struct {
     int minor;
@@ -292,7 +326,7 @@ TEST(UpgradeAdvice, IsEnough) {
                {"3.4.3", "3.5.33"},
                {"3.5.4", "3.6.14"},
                {"3.5.26", "3.6.14"},
-               {"3.6.4", "3.7.1"}};
+               {"3.6.4", "3.7.4"}};
   for (const auto& [from, target] : table) {
     SCOPED_TRACE(from);
     Cluster cluster;

@@ -191,4 +191,11 @@ Task<Verification> restore_and_compare(RestoreTest test, Deadline deadline) {
   co_return co_await start_and_compare(test, *tools, deadline);
 }
 
+Task<bool> has_restore_tools(std::vector<std::string> etcd_dirs, std::string version,
+                             Deadline deadline) {
+  const auto tools =
+      co_await find_restore_tools(std::move(etcd_dirs), std::move(version), deadline);
+  co_return tools.has_value();
+}
+
 }  // namespace etcdmon::backup

@@ -30,4 +30,8 @@ struct RestoreTest {
 /// Cancel: ends etcd and removes the directory.
 Task<Verification> restore_and_compare(RestoreTest test, Deadline deadline);
 
+/// Whether `etcd_dirs` or PATH have the programs for backups of this etcd `version`.
+Task<bool> has_restore_tools(std::vector<std::string> etcd_dirs, std::string version,
+                             Deadline deadline);
+
 }  // namespace etcdmon::backup

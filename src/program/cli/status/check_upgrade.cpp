@@ -11,6 +11,7 @@
 
 #include "async/run_on.hpp"
 #include "async/when_all.hpp"
+#include "backup/jobs/test_restore.hpp"
 #include "backup/snapshot_directory.hpp"
 #include "base/printable_text.hpp"
 #include "cli/cluster/backup/backup.hpp"
@@ -18,6 +19,7 @@
 #include "cli/status/check.hpp"
 #include "cli/target/authentication.hpp"
 #include "cli/target/inspection.hpp"
+#include "etcd/errors.hpp"
 #include "membership/member_settings.hpp"
 #include "snapshot/files/database.hpp"
 #include "snapshot/snapshot_contents.hpp"
@@ -110,6 +112,15 @@ Result<KnownSnapshot> find_snapshot(const app::Settings& settings,
   return read_snapshot_file(found.source, found.last);
 }
 
+std::optional<bool> can_verify_backups(const backup::BackupSettings& settings,
+                                       model::Release target) {
+  constexpr std::chrono::seconds kSearchTimeout{10};
+  if (!settings.is_configured() || !settings.verify.enabled) return std::nullopt;
+  Loop loop{1};
+  return run_on(loop, backup::has_restore_tools(settings.verify.etcd_dir, model::to_string(target),
+                                                std::chrono::steady_clock::now() + kSearchTimeout));
+}
+
 struct UpgradeReport {
   std::string cluster;
   std::set<std::string> running;  // releases
@@ -131,6 +142,11 @@ Result<UpgradeReport> inspect_upgrade(const app::Settings& settings,
   ETCDMON_TRY(const auto view, inspect_cluster(settings, cluster, stop, warnings));
   UpgradeReport report{.cluster = cluster.name, .target = model::to_string(target)};
   for (const auto& member : view->observation.members) {
+    if (member.pulse && member.pulse->error && etcd::is_not_authorised(*member.pulse->error)) {
+      auto error = with_context(*member.pulse->error, "reading the version of " + member.endpoint);
+      error.message += ". `etcd-monitor check permissions` shows how to allow the call Status";
+      return error;
+    }
     if (!member.status) continue;
     report.running.insert(member.status->version);
     const auto release = model::parse_release(member.status->version);
@@ -154,7 +170,8 @@ Result<UpgradeReport> inspect_upgrade(const app::Settings& settings,
        .settings = std::move(members),
        .uses_authentication = is_authentication_enabled(cluster, *view, *options.timeout),
        .last_backup = snapshot.taken,
-       .stored_members = std::move(snapshot.members)});
+       .stored_members = std::move(snapshot.members),
+       .can_verify_backups = can_verify_backups(settings.backup, target)});
   return report;
 }
 
