@@ -46,6 +46,8 @@ add_test(NAME WrongPort COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/
 set_tests_properties(WrongPort PROPERTIES LABELS e2e TIMEOUT 120)
 add_test(NAME PeerPort COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/peer_port_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(PeerPort PROPERTIES LABELS e2e TIMEOUT 120)
+add_test(NAME RootStatus COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/root_status_test.py $<TARGET_FILE:etcd-monitor>)
+set_tests_properties(RootStatus PROPERTIES LABELS e2e TIMEOUT 120)
 add_test(NAME LostData COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/lost_data_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(LostData PROPERTIES LABELS e2e TIMEOUT 240)
 

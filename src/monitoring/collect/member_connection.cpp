@@ -121,6 +121,19 @@ void MemberConnection::try_next_url() {
   reopen();
 }
 
+Task<Result<model::StatusSample>> MemberConnection::status(etcd::EndpointConnection& connection,
+                                                           Deadline deadline) {
+  if (!status_needs_root_ || &connection != current_.get()) {
+    auto answer = co_await connection.client().status(deadline);
+    if (answer || !etcd::lacks_permission(answer.error()) ||
+        context_.privileged_tokens == context_.tokens)
+      co_return answer;
+    status_needs_root_ |= &connection == current_.get();
+  }
+  auto client = connection.client_as(context_.privileged_tokens);
+  co_return co_await client.status(deadline);
+}
+
 Task<Result<model::StatusSample>> MemberConnection::status_on_new_connection(std::string url,
                                                                              Deadline deadline,
                                                                              ReceivedChain chain) {
@@ -174,6 +187,7 @@ void MemberConnection::update_facts(const etcd::ConnectionEvent& event) {
       facts.failures = 0;
       answered_by_ = {};
       ++facts.connects;
+      status_needs_root_ = false;
       make_usual();
       break;
     case etcd::ConnectionEvent::Kind::kFailed:

@@ -50,6 +50,9 @@ class MemberConnection {
   /// True if the first connection has had to wait for the monitor's other TLS handshakes, so that
   /// this error says nothing about the member.
   bool awaits_handshake(const Error& error) const;
+  /// Calls Status on one of these connections. Some releases of etcd answer only the root role,
+  /// and are then asked with the privileged login, if there is one.
+  Task<Result<model::StatusSample>> status(etcd::EndpointConnection& connection, Deadline deadline);
   /// If a connection is given one of these, it makes a full TLS handshake like a new client, and
   /// stores the server's certificates there.
   using ReceivedChain = std::shared_ptr<std::vector<net::Certificate>>;
@@ -84,7 +87,8 @@ class MemberConnection {
   std::vector<Ptr> closing_;  ///< also those of open_another()
   MemberId answered_by_;      ///< last, on the present connection
   bool closed_ = false;
-  bool was_queued_ = false;  ///< handshakes were busy when the last attempt failed
+  bool status_needs_root_ = false;  ///< until the next connection: the member may be upgraded
+  bool was_queued_ = false;         ///< handshakes were busy when the last attempt failed
 };
 
 }  // namespace etcdmon::collect

@@ -154,7 +154,7 @@ Task<> MemberWatch::pulse() {
   // An overloaded monitor may use up every timeout itself, and would never notice a hung member.
   auto deadline = stopwatch.deadline();
   if (is_in_doubt && context_.schedule.pace().is_overloaded()) deadline += kPatienceIfOverloaded;
-  auto status = co_await connection->client().status(deadline);
+  auto status = co_await connection_.status(*connection, deadline);
   if (!status && etcd::is_not_authorised(status.error()) && read_by_other_member_) {
     auto other = co_await find_other_member(connection, stopwatch.sent(), stopwatch.deadline());
     if (other) status = *std::move(other);

@@ -101,11 +101,14 @@ std::string name_in(const std::vector<model::MemberEntry>& members, MemberId id)
 }
 
 // A member that has just joined is not in an old list either, but it knows the listed members.
-Task<std::optional<model::RivalServer>> identify_rival(etcd::Client& client, std::string url,
+Task<std::optional<model::RivalServer>> identify_rival(MemberConnection& connections,
+                                                       etcd::EndpointConnection& server,
+                                                       std::string url,
                                                        const model::MembershipFacts& list,
                                                        bool is_list_current) {
   const auto deadline = std::chrono::steady_clock::now() + kRivalTimeout;
-  const auto status = co_await client.status(deadline);
+  auto& client = server.client();
+  const auto status = co_await connections.status(server, deadline);
   if (!status || status->cluster_id != list.cluster_id || status->leader.none() ||
       is_listed(list, status->member_id))
     co_return std::nullopt;
@@ -186,7 +189,7 @@ Task<> RivalCheck::run(std::vector<WatchPtr> watches, model::MembershipFacts lis
     const auto connection = connections.open_another(url);
     if (!connection) continue;
     auto rival =
-        co_await identify_rival((*connection)->client(), url, list, list.confirmed_at >= since);
+        co_await identify_rival(connections, **connection, url, list, list.confirmed_at >= since);
     co_await connections.close_one(*connection);
     if (rival) found.push_back(*std::move(rival));
   }

@@ -25,7 +25,7 @@ struct WatchContext {
   net::Resolver& resolver;
   CollectOptions options;
   std::shared_ptr<etcd::TokenSource> tokens;
-  /// For HashKV; the same as `tokens` if there is no second login.
+  /// For calls that need the root role; the same as `tokens` if there is no second login.
   std::shared_ptr<etcd::TokenSource> privileged_tokens;
   Logger logger;
   async::TaskScope& scope;

@@ -1,6 +1,7 @@
 #include "etcd/cluster_state.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -50,18 +51,21 @@ AddressBook addresses_in(const ClusterState& state) {
   return AddressBook(std::move(members));
 }
 
-// The URLs at which no server has responded.
-using SilentUrls = std::set<std::string>;
+struct StatusFailures {
+  std::set<std::string> silent_urls{};  ///< no server has responded there
+  std::optional<Error> denial{};        ///< of a member that runs, but does not answer this user
+};
 
 Task<> read_status(MemberConnections& connections, ClusterState& state, MemberState& member,
-                   std::vector<std::string> urls, SilentUrls& silent) {
+                   std::vector<std::string> urls, StatusFailures& failures) {
   for (const auto& url : urls) {
     const auto connection = connections.connect_to_member(url);
     if (!connection) continue;
     Maintenance maintenance(**connection);
     const auto status = co_await maintenance.status(status_deadline());
     if (!status && status.error().cause != Cause::kNone)
-      silent.insert((*connection)->endpoint().url());
+      failures.silent_urls.insert((*connection)->endpoint().url());
+    if (!status && lacks_permission(status.error())) failures.denial = status.error();
     if (!status || status->header().member_id() != member.id.value) continue;
     set_status(state, member, *status, url);
     co_return;
@@ -71,19 +75,20 @@ Task<> read_status(MemberConnections& connections, ClusterState& state, MemberSt
 // Advertised URLs may be unreachable from here, for example behind a forwarded port or in a
 // container. The configured endpoints are tried for those members.
 Task<> read_status_at_endpoints(MemberConnections& connections, ClusterState& state,
-                                const SilentUrls& silent) {
+                                StatusFailures& failures) {
   if (std::ranges::all_of(state.members, &MemberState::up)) co_return;
   std::vector<std::string> names;
   std::vector<Task<Result<wire::StatusResponse>>> requests;
   for (const auto& name : connections.endpoint_names()) {
     const auto connection = connections.connect_to_member(name);
-    if (!connection || silent.contains((*connection)->endpoint().url())) continue;
+    if (!connection || failures.silent_urls.contains((*connection)->endpoint().url())) continue;
     names.push_back(name);
     requests.push_back(Maintenance(**connection).status(status_deadline()));
   }
   const auto statuses = co_await async::when_all(std::move(requests));
   for (std::size_t i = 0; i < names.size(); ++i) {
     const auto& status = statuses[i];
+    if (!status && lacks_permission(status.error())) failures.denial = status.error();
     if (!status) continue;
     const auto member =
         std::ranges::find(state.members, MemberId{status->header().member_id()}, &MemberState::id);
@@ -180,15 +185,20 @@ Task<Result<ClusterState>> read_cluster_state(MemberConnections& connections) {
          .learner = member.is_learner()});
   }
   co_await request_missing_attributes(connections, state);
-  SilentUrls silent;
+  StatusFailures failures;
   std::vector<Task<>> requests;
   // Not at a shared address, where the next request may reach another member.
   const auto book = addresses_in(state);
   for (std::size_t i = 0; i < state.members.size(); ++i)
     requests.push_back(read_status(connections, state, state.members[i],
-                                   book.own_addresses(book.members()[i]), silent));
+                                   book.own_addresses(book.members()[i]), failures));
   co_await async::when_all(std::move(requests));
-  co_await read_status_at_endpoints(connections, state, silent);
+  co_await read_status_at_endpoints(connections, state, failures);
+  if (failures.denial && !std::ranges::all_of(state.members, &MemberState::up)) {
+    auto error = with_context(*failures.denial, "reading the status of the members");
+    error.message += "; this release of etcd requires a user with the root role for that";
+    co_return error;
+  }
   co_return state;
 }
 

@@ -16,6 +16,7 @@ namespace {
 
 // Usually does not exist: reading it requires the permission and costs nothing.
 constexpr std::string_view kProbeKey = "health";
+constexpr std::string_view kStatusRpc = "Maintenance.Status";
 constexpr std::string_view kAlarm = "Maintenance.Alarm";
 constexpr std::string_view kAlarmUse = "NOSPACE and CORRUPT alarms";
 constexpr std::string_view kHashKv = "Maintenance.HashKV";
@@ -29,8 +30,7 @@ struct RootRequirement {
   std::string_view dropped_in;
 };
 constexpr RootRequirement kRootRequirements[] = {
-    {"Maintenance.Status", "3.4.42 to 3.4.45, 3.5.28 to 3.5.31, 3.6.0 to 3.6.11",
-     "3.5.32, 3.6.12 and 3.7.0"},
+    {kStatusRpc, "3.4.42 to 3.4.45, 3.5.28 to 3.5.31, 3.6.0 to 3.6.11", "3.5.32, 3.6.12 and 3.7.0"},
     {kAlarm, "3.4.42, 3.5.28, 3.6.9", "3.4.43, 3.5.29, 3.6.10 and 3.7.0"},
     {"Cluster.MemberList", "3.4.42, 3.5.28, 3.6.9", "3.4.43, 3.5.29, 3.6.10 and 3.7.0"},
 };
@@ -121,16 +121,23 @@ std::string remedy_for(std::string_view rpc, std::string_view user) {
   if (requirement == std::ranges::end(kRootRequirements)) return out;
   return out += fmt::format(
              "etcd {} require the root role for this; starting with {}, any user can call it: "
-             "upgrade "
-             "etcd, or etcdctl --user=root user grant-role {} root",
-             requirement->required_by, requirement->dropped_in, name);
+             "upgrade etcd, {}or etcdctl --user=root user grant-role {} root",
+             requirement->required_by, requirement->dropped_in,
+             rpc == kStatusRpc ? "configure a `privileged` user with that role, " : "", name);
+}
+
+void leave_status_to_privileged(std::vector<Permission>& ordinary) {
+  const auto status = std::ranges::find(ordinary, kStatusRpc, &Permission::rpc);
+  if (status == ordinary.end() || status->answer != Permission::Answer::kDenied) return;
+  status->needed = false;
+  status->remedy.clear();
 }
 
 Task<std::vector<Permission>> check_permissions(Client& client, LoginToCheck login,
                                                 Deadline deadline) {
   PermissionReport report(std::move(login));
   const auto status = co_await client.status(deadline);
-  report.add("Maintenance.Status", "pulse: reachability, leader, raft state, size", status);
+  report.add(kStatusRpc, "pulse: reachability, leader, raft state, size", status);
   const auto members = co_await client.member_list(Consistency::kSerializable, deadline);
   report.add("Cluster.MemberList", "membership and quorum calculation", members);
   if (status && is_alarm_list_unsafe(status->version)) {

@@ -38,6 +38,10 @@ struct Permission {
 Task<std::vector<Permission>> check_permissions(Client& client, LoginToCheck login,
                                                 Deadline deadline);
 
+/// The monitor repeats a denied Status with its privileged login. If that may call it, the
+/// `ordinary` login does not need to.
+void leave_status_to_privileged(std::vector<Permission>& ordinary);
+
 /// How to permit `user` to call `rpc`: etcdctl commands, and the versions that require root.
 std::string remedy_for(std::string_view rpc, std::string_view user);
 

@@ -10,6 +10,7 @@
 #include "async/event.hpp"
 #include "base/units.hpp"
 #include "etcd/member_connections.hpp"
+#include "model/member_position.hpp"
 #include "prefixes/count_schedule.hpp"
 #include "prefixes/growth.hpp"
 
@@ -129,7 +130,8 @@ void KeyCounter::add(const model::ClusterView& view) {
   if (cluster == nullptr) return;
   std::int64_t revision = 0;
   for (const auto& member : view.observation.members)
-    if (member.status) revision = std::max(revision, member.status->revision);
+    if (const auto position = model::position_of(member))
+      revision = std::max(revision, position->revision);
   if (revision > 0) cluster->revisions.add({view.observation.at.steady, revision});
   if (cluster->schedule.follow(view)) cluster->rescheduled.set();
   // The findings of the time before a restart.

@@ -3,7 +3,8 @@
 
 picky_proxy.py HOST:PORT REFUSAL…    REFUSAL: METHOD=CODE, such as Status=PERMISSION_DENIED. With METHOD=CODE/HEX,
 it refuses only requests without these bytes. METHOD=UNKNOWN_USER refuses requests without a token, as etcd 3.6 does if the name in the client
-certificate is not a user. Prints one line of JSON, {"grpc": PORT}. Serves until its standard input ends.
+certificate is not a user. METHOD=ROOT_ONLY refuses users without the root role.
+Prints one line of JSON, {"grpc": PORT}. Serves until its standard input ends.
 """
 
 import sys
@@ -17,10 +18,14 @@ class Proxy(grpc.GenericRpcHandler):
         self.channel = grpc.insecure_channel(target)
         self.refusals = {}
         self.need_token = set()
+        self.need_root = set()
         for refusal in refusals:
             method, _, how = refusal.partition("=")
             if how == "UNKNOWN_USER":
                 self.need_token.add(method)
+                continue
+            if how == "ROOT_ONLY":
+                self.need_root.add(method)
                 continue
             code, _, missing = how.partition("/")
             self.refusals[method] = (grpc.StatusCode[code], bytes.fromhex(missing))
@@ -36,6 +41,8 @@ class Proxy(grpc.GenericRpcHandler):
             if method in self.need_token and not token:
                 context.abort(grpc.StatusCode.FAILED_PRECONDITION, "etcdserver: user name not found")
             try:
+                if method in self.need_root:
+                    self.channel.unary_unary("/etcdserverpb.Auth/UserList")(b"", timeout=context.time_remaining(), metadata=token)
                 return self.channel.unary_unary(details.method)(request, timeout=context.time_remaining(), metadata=token)
             except grpc.RpcError as error:
                 return context.abort(error.code(), error.details())

@@ -134,8 +134,7 @@ Task<> test_features(etcd::EndpointConnection& link, EnabledFeatures enabled,
   const etcd::LoginToCheck ordinary{
       .user = enabled.ordinary.user, .tokens = tokens_for(enabled.ordinary), .needs_hash = false};
   auto client = link.client_as(ordinary.tokens);
-  const auto calls = co_await etcd::check_permissions(client, ordinary, deadline);
-  out.push_back(judge_monitoring(calls, ordinary.user));
+  auto calls = co_await etcd::check_permissions(client, ordinary, deadline);
 
   // etcd allows HashKV, snapshots and defragmentation to the root role only.
   const bool has_second_login = !enabled.privileged.user.empty();
@@ -145,6 +144,8 @@ Task<> test_features(etcd::EndpointConnection& link, EnabledFeatures enabled,
   auto root_client = link.client_as(root.tokens);
   const auto hash = co_await root_client.hash_kv(kUnreachedRevision, deadline);
   const auto as_root = judge_call(hash, root, remedy_for_root(enabled.privileged));
+  if (has_second_login && as_root.is_allowed == true) etcd::leave_status_to_privileged(calls);
+  out.push_back(judge_monitoring(calls, ordinary.user));
   if (enabled.backups) add("backups", true, as_root);
   if (enabled.repairs) add("repairs", true, as_root);
   if (enabled.hash_checks) add("hash checks", has_second_login, as_root);

@@ -105,6 +105,9 @@ Task<std::vector<LoginPermissions>> ask_with_each_login(etcd::EndpointConnection
   auto second =
       co_await ask(link, std::move(privileged), std::chrono::steady_clock::now() + timeout);
   second.privileged = true;
+  // The first row is Status.
+  if (second.permissions.front().answer == Permission::Answer::kAllowed)
+    etcd::leave_status_to_privileged(logins.front().permissions);
   logins.push_back(std::move(second));
   co_return logins;
 }

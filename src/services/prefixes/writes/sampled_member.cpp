@@ -1,5 +1,7 @@
 #include "prefixes/writes/sampled_member.hpp"
 
+#include "model/member_position.hpp"
+
 namespace etcdmon::prefixes {
 
 SampledMember choose_sampled_member(const model::ClusterView& view, MemberId current) {
@@ -11,6 +13,9 @@ SampledMember choose_sampled_member(const model::ClusterView& view, MemberId cur
     const auto& facts = view.observation.members[i];
     if (member.state.responds() && facts.metrics && facts.metrics->defrag_inflight == true)
       return {.obstacle = "a member is being defragmented"};
+    if (best == 0 && model::refuses_status(facts))
+      chosen.obstacle =
+          "etcd refuses the call Status; `etcd-monitor check permissions` shows how to allow it";
     const bool has_caught_up = member.leader || member.lag.value_or(0) <= model::kCaughtUp;
     if (!member.voter || !member.state.has_status() || !facts.status || !has_caught_up ||
         facts.status->leader.none())

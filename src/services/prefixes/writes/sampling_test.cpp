@@ -230,5 +230,14 @@ TEST(SampledMember, IsAFollowerIfOneHasCaughtUp) {
   }
 }
 
+TEST(SampledMember, NamesThePermissionIfStatusIsDenied) {
+  model::ClusterView view;
+  view.assessment.leader.leader = MemberId{1};
+  view.assessment.members.push_back({.id = MemberId{1}, .leader = true});
+  view.observation.members.emplace_back().pulse.emplace().error =
+      Error{ErrorCode::kPermissionDenied, "etcdserver: permission denied"};
+  EXPECT_NE(choose_sampled_member(view).obstacle.find("check permissions"), std::string::npos);
+}
+
 }  // namespace
 }  // namespace etcdmon::prefixes

@@ -62,6 +62,25 @@ TEST(KeyCounts, UseTheLeasesSinceTheStartIfTheyCannotBeListed) {
   EXPECT_EQ(fall->to.leases, 7);
 }
 
+TEST(KeyCounts, UseTheRevisionOfTheScrapeIfStatusIsDenied) {
+  const auto denied_at = [](double revision) {
+    return [revision](model::MemberFacts& member) {
+      member.pulse.emplace().error = Error{ErrorCode::kPermissionDenied, "permission denied"};
+      member.metrics->has_leader = member.metrics->is_leader = true;
+      member.metrics->revision = revision;
+    };
+  };
+  ScrapedCluster cluster;
+  cluster.scrape(200, denied_at(5'000));
+  cluster.scrape(300, denied_at(5'100));
+  for (int i = 0; i < 10; ++i) cluster.scrape(300, denied_at(5'101 + i));
+  const auto fall = cluster.scrape(200, denied_at(5'111));
+  ASSERT_TRUE(fall);
+  EXPECT_EQ(fall->from.revision, 5'110);
+  EXPECT_EQ(cluster.counts.revision(), 5'111);
+  EXPECT_TRUE(cluster.counts.is_of_leader());
+}
+
 TEST(KeyCounts, AskForAnInspectionOnlyIfTheLastingKeysMayHaveFallen) {
   constexpr double kLimit = 20;
   ScrapedCluster cluster;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/counters.hpp"
+#include "model/member_position.hpp"
 
 namespace etcdmon::recovery {
 
@@ -25,11 +26,12 @@ std::optional<std::size_t> counted_member(const model::Observation& seen,
   std::optional<std::size_t> chosen;
   for (std::size_t i = 0; i < members.size(); ++i) {
     const auto& facts = seen.members[i];
-    if (!facts.status || !facts.metrics || facts.missed > 0 || facts.status->leader.none() ||
+    const auto position = model::position_of(facts);
+    if (!position || !facts.metrics || facts.missed > 0 || !position->has_leader ||
         facts.metrics->snapshot_apply_inflight == true ||
         !members[i].values.get(model::Metric::kKeys))
       continue;
-    if (facts.status->is_leader()) return i;
+    if (position->is_leader) return i;
     if (!chosen) chosen = i;
   }
   return chosen;
@@ -68,8 +70,9 @@ bool KeyCounts::add(const model::Observation& seen, const std::vector<model::Mem
   if (!index) return false;
   const auto& facts = seen.members[*index];
   const auto& page = *facts.metrics;
-  const auto earlier = std::exchange(revision_, facts.status->revision);
-  is_of_leader_ = facts.status->is_leader();
+  const auto position = *model::position_of(facts);
+  const auto earlier = std::exchange(revision_, position.revision);
+  is_of_leader_ = position.is_leader;
   if (page.at <= scraped_at_) return false;
   if (!counts_.empty()) {
     // A restore may raise the revision and keep the cluster ID, but it restarts every member.
@@ -89,7 +92,8 @@ bool KeyCounts::add(const model::Observation& seen, const std::vector<model::Mem
   const KeyCount count{
       .at = seen.at,
       .keys = as_count(values.get(model::Metric::kKeys)),
-      .revision = std::max(compact_revision_, counts_.empty() ? revision_ : earlier),
+      .revision =
+          std::max(compact_revision_, counts_.empty() || position.is_scraped ? revision_ : earlier),
       .leases = leases_of(members[*index])};
   has_fallen_ = count.keys < keys();
   while (counts_.size() > 1 &&

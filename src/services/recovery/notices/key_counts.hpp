@@ -17,7 +17,7 @@ inline constexpr std::int64_t kKeysOfSmallCluster = 40;
 struct KeyCount {
   Now at{};
   std::int64_t keys = 0;
-  std::int64_t revision = 0;  ///< known before the scrape, so it precedes any later deletion
+  std::int64_t revision = 0;  ///< not newer than the scrape, so it precedes any later deletion
   std::optional<double> leases{};
 };
 

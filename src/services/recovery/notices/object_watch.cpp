@@ -8,6 +8,7 @@
 
 #include "distribution/distribution.hpp"
 #include "etcd/watch.hpp"
+#include "model/member_position.hpp"
 #include "recovery/notices/kubernetes_root.hpp"
 #include "snapshot/kubernetes.hpp"
 #include "wire/rpc.pb.h"
@@ -25,8 +26,10 @@ constexpr std::chrono::minutes kAfterFailedRead{1};
 constexpr std::chrono::seconds kLongestDelivery{15};
 
 bool is_serving(const model::MemberFacts& member) {
+  const auto position = model::position_of(member);
+  const bool is_learner = member.status ? member.status->learner : member.entry.learner;
   return member.connection.state == model::ConnectionFacts::State::kUp && member.missed == 0 &&
-         member.status && !member.status->learner && !member.status->leader.none();
+         position && position->has_leader && !is_learner;
 }
 
 // False for an encrypted object, which is therefore reported when its key is deleted.
@@ -57,7 +60,8 @@ bool may_have_api_server(const model::ClusterView& view) {
 const model::MemberFacts* serving_member(const model::ClusterView& view) {
   const model::MemberFacts* chosen = nullptr;
   const auto rank = [](const model::MemberFacts& member) {
-    return std::pair(!member.status->is_leader(), member.status->revision);
+    const auto position = *model::position_of(member);
+    return std::pair(!position.is_leader, position.revision);
   };
   for (const auto& member : view.observation.members)
     if (is_serving(member) && (chosen == nullptr || rank(member) > rank(*chosen))) chosen = &member;
@@ -79,7 +83,7 @@ void ObjectWatch::follow(const model::ClusterView& view, std::int64_t keys) {
       ended_.set();
     } else if (!ended_.is_set() && now - reached_.at >= kLongestDelivery) {
       for (auto& position : resume_at_) position = std::max(position, reached_.revision + 1);
-      reached_ = {.revision = watched->status->revision, .at = now};
+      reached_ = {.revision = model::position_of(*watched)->revision, .at = now};
     }
     return;
   }
@@ -90,7 +94,7 @@ void ObjectWatch::follow(const model::ClusterView& view, std::int64_t keys) {
   auto connection = parts_.connect(member->endpoint);
   if (!connection) return;
   // After a restore, the old position may be in the future.
-  const auto next = member->status->revision + 1;
+  const auto next = model::position_of(*member)->revision + 1;
   for (auto& position : resume_at_)
     if (root_.empty() || position > next || next - position > etcd::kMaxWatchBacklog)
       position = next;
