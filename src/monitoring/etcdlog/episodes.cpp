@@ -14,6 +14,8 @@ namespace {
 
 constexpr std::chrono::minutes kPause{10};
 constexpr std::chrono::minutes kLongestStart{1};
+constexpr std::chrono::seconds kLongestTransfer{1};
+constexpr std::size_t kMostTransferLines = 100;
 
 }  // namespace
 
@@ -110,6 +112,23 @@ bool Episodes::follow_start(Writer& writer, const KnownMessage& message,
           !writer.settled.contains(model::CauseKind::kLeader));
 }
 
+Episodes::Episode& Episodes::place_for(Writer& writer, Kind kind, const Episode& line) {
+  const auto& message = *kind.first;
+  if (follow_start(writer, message, line.first)) return writer.held[&message];
+  if (line.first && message.at_transfer == AtTransfer::kBegins &&
+      transfers_.size() < kMostTransferLines)
+    transfers_.insert(*line.first);
+  if (line.first && message.at_transfer == AtTransfer::kExpected &&
+      elections_.size() < kMostTransferLines)
+    return elections_.emplace_back(&message, Episode()).second;
+  return episode_for(kind, line);
+}
+
+bool Episodes::is_during_transfer(WallTime at) const {
+  const auto next = transfers_.lower_bound(at - kLongestTransfer);
+  return next != transfers_.end() && *next <= at + kLongestTransfer;
+}
+
 bool Episodes::add(const KnownMessage& message, std::string_view line, std::optional<WallTime> at,
                    std::string_view member) {
   const auto variant = variant_of(message, line);
@@ -123,8 +142,7 @@ bool Episodes::add(const KnownMessage& message, std::string_view line, std::opti
   if (message.kind == model::CauseKind::kCertificate && message.severity != model::Severity::kInfo)
     lines.caller = writer.rejections.add(line, at);
   lines.members.set(index);
-  auto& episode = follow_start(writer, message, at) ? writer.held[&message]
-                                                    : episode_for({&message, *variant}, lines);
+  auto& episode = place_for(writer, {&message, *variant}, lines);
   // Only the earliest line is kept.
   if (episode.count == 0 || (at && (!episode.first || *at < *episode.first)))
     lines.line = message_of(line);
@@ -136,6 +154,9 @@ std::vector<LoggedProblem> Episodes::problems(bool is_excerpt) const {
   auto all = episodes_;
   for (const auto& writer : writers_) {
     for (const auto& [message, lines] : writer.held) all[{message, 0}].push_back(lines);
+  }
+  for (const auto& [message, line] : elections_) {
+    if (!is_during_transfer(*line.first)) all[{message, 0}].push_back(line);
   }
   std::vector<LoggedProblem> problems;
   for (auto& [kind, episodes] : all) {

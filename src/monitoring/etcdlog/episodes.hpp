@@ -21,6 +21,7 @@ namespace etcdmon::etcdlog {
 ///
 /// A member that starts has no leader and no connections yet. Its AtStart::kExpected messages are
 /// held back, and forgotten if it settles within a minute. Otherwise they count like all others.
+/// AtTransfer::kExpected messages are forgotten if any member logs a transfer at that time.
 class Episodes {
  public:
   /// Of one message. Further lines extend the nearest episode.
@@ -69,11 +70,17 @@ class Episodes {
   /// Follows the start of a member. True: `message` is expected at `at`.
   bool follow_start(Writer& writer, const KnownMessage& message, std::optional<WallTime> at);
   void end_start(Writer& writer);
+  /// Where a line is counted.
+  Episode& place_for(Writer& writer, Kind kind, const Episode& line);
+  bool is_during_transfer(WallTime at) const;
   Episode& episode_for(Kind kind, const Episode& lines);
 
   std::vector<Writer> writers_;
   std::map<const KnownMessage*, std::vector<std::string>> variants_;
   std::map<Kind, std::vector<Episode>> episodes_;
+  std::set<WallTime> transfers_;
+  /// Single lines, kept apart because a later file may show their transfer.
+  std::vector<std::pair<const KnownMessage*, Episode>> elections_;
   bool reached_most_episodes_ = false;
 };
 

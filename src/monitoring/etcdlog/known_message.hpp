@@ -40,6 +40,9 @@ enum class AtStart : std::uint8_t {
   kSettles,
 };
 
+/// What a message means when leadership is handed over, as by a repair of the monitor.
+enum class AtTransfer : std::uint8_t { kNothingSpecial, kBegins, kExpected };
+
 struct KnownMessage {
   std::vector<LogText> texts;  ///< the first one is its name in outputs
   /// The line must also contain one of these. Empty: no condition.
@@ -58,6 +61,7 @@ struct KnownMessage {
   /// Not a problem if it lasts no longer, as after a start.
   std::chrono::seconds normal_for{};
   AtStart at_start = AtStart::kNothingSpecial;
+  AtTransfer at_transfer = AtTransfer::kNothingSpecial;
   /// The text does not identify the error, so each different line is a finding of its own.
   bool is_generic = false;
   std::string_view sample;      ///< a log line with it

@@ -309,7 +309,8 @@ std::string message_of(string_view line) {
   for (const string_view name : {"msg", "MESSAGE", "log", "message"}) {
     if (message.empty()) message = field_of(line, name);
   }
-  const auto error = field_of(line, "error");
+  auto error = field_of(line, "error");
+  if (error.empty()) error = field_of(line, "panic");
   if (message.empty())
     message = text_of(line);
   else if (!error.empty())

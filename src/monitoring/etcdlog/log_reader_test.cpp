@@ -115,6 +115,27 @@ TEST_F(LogsOfMembers, ExplainTheErrorOfASingleRejection) {
             model::Severity::kCritical);
 }
 
+TEST_F(LogsOfMembers, DoNotReportTheElectionOfALeadershipTransfer) {
+  read("m3", {{"10:00:01.02", "c lost leader b"}, {"10:03:00", "c lost leader a"}});
+  read("m1", {{"10:00:01", "a received MsgTimeoutNow from b", "info"},
+              {"10:00:01.01", "a is starting a new election at term 2"},
+              {"10:00:01.01", "a lost leader b"}});
+  EXPECT_THAT(story(), ElementsAre("10:03:00  lost leader  [m3] x1"));
+}
+
+TEST_F(LogsOfMembers, ShowThePanicOnOldLogEntriesOnce) {
+  const auto problems =
+      explain(
+          R"log({"level":"panic","msg":"execute job failed","panic":"unmarshal should never fail (proto: cannot parse invalid wire-format data)"})log"
+          "\npanic: unmarshal should never fail (proto: cannot parse invalid wire-format data) "
+          "[recovered]"
+          "\n\tpanic: execute job failed\n")
+          .problems;
+  ASSERT_EQ(problems.size(), 1U);
+  EXPECT_THAT(problems[0].line, HasSubstr("unmarshal should never fail"));
+  EXPECT_THAT(problems[0].next.text, HasSubstr("3.7.4"));
+}
+
 TEST(KindsOfCause, AreThoseOfTheDiagnosis) {
   const std::vector<std::pair<std::string, std::string>> cases{
       {"slow fdatasync", "disk"},

@@ -44,6 +44,7 @@ std::vector<KnownMessage> leader_messages() {
                "connections.",
        .command = kShowStatus,
        .runbook = "LeaderChanges",
+       .at_transfer = AtTransfer::kExpected,
        .sample =
            R"log({"level":"info","ts":"2026-03-01T10:00:00.000Z","logger":"raft","caller":"etcdserver/zap_raft.go:77","msg":"raft.node: 8e9e05c52164694d lost leader 91bc3c398fb3c146 at term 7"})log"},
       {.texts = {{" changed leader from "}},
@@ -70,6 +71,7 @@ std::vector<KnownMessage> leader_messages() {
        .command = kShowHealth,
        .runbook = "NoLeader",
        .at_start = AtStart::kExpected,
+       .at_transfer = AtTransfer::kExpected,
        .sample =
            R"log({"level":"info","ts":"2026-03-01T10:00:00.000Z","logger":"raft","caller":"etcdserver/zap_raft.go:77","msg":"8e9e05c52164694d is starting a new election at term 46"})log"},
       {.texts = {{"no leader at term"},
@@ -101,6 +103,19 @@ std::vector<KnownMessage> leader_messages() {
        .sample = "E0301 10:00:00.000000       1 status.go:71] apiserver received an error that is "
                  "not an metav1.Status: rpc error: code = Unavailable desc = etcdserver: leader "
                  "changed"},
+      {.texts = {{"received MsgTimeoutNow from"}, {"starts to transfer leadership to"}},
+       .level = SourceLevel::kInfo,
+       .kind = CauseKind::kChange,
+       .severity = Severity::kInfo,
+       .headline = "The leader handed its role over to another member.",
+       .meaning = "A leader does this before it stops, for `move-leader`, and during a repair by "
+                  "etcd-monitor. The election that follows takes a few milliseconds.",
+       .next = "No action is needed.",
+       .command = kShowStatus,
+       .at_transfer = AtTransfer::kBegins,
+       .sample =
+           "8e9e05c52164694d [term 2] received MsgTimeoutNow from 91bc3c398fb3c146 and starts "
+           "an election to get leadership."},
       {.texts = {{"leadership transfer failed"},
                  {"failed to transfer leadership", 4, 4},
                  {"leader transfer took too long"}},

@@ -74,8 +74,20 @@ std::vector<KnownMessage> surrounding_messages() {
 }
 
 std::vector<KnownMessage> unspecific_messages() {
+  constexpr std::string_view kRepeatedPanic = "panic: execute job failed";
   return {
+      {.texts = {{"execute job failed", 6, 7}},
+       .with = {kRepeatedPanic},
+       .level = SourceLevel::kPanic,
+       .kind = CauseKind::kOther,
+       .severity = Severity::kInfo,
+       .headline = "etcd repeats the panic of the line before.",
+       .meaning = "This line does not show the reason.",
+       .next = "Pass the lines before it to `etcd-monitor explain-log`.",
+       .lookup = Lookup::kLog,
+       .sample = kRepeatedPanic},
       {.texts = {{"panic: "}, {"\"level\":\"panic\""}, {"\"level\":\"fatal\""}, {" C | "}},
+       .unless = {kRepeatedPanic},
        .level = SourceLevel::kNone,
        .kind = CauseKind::kMember,
        .severity = Severity::kCritical,
