@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "collect/request_counter.hpp"
+#include "etcd/permissions.hpp"
 #include "net/endpoint.hpp"
 #include "net/handshakes.hpp"
 
