@@ -218,7 +218,7 @@ std::vector<KnownMessage> start_messages() {
        .runbook = "KnownBadVersion",
        .sample = "panic: detected disallowed v2 WAL for stage --v2-deprecation=write-only"},
       // etcd 3.4 to 3.6 write the same words for damaged data, with another error in brackets.
-      {.texts = {{"unmarshal should never fail (proto:", 7, 7}},
+      {.texts = {{"unmarshal should never fail", 7, 7}},
        .with = {"invalid UTF-8", "cannot parse invalid wire-format data"},
        .level = SourceLevel::kPanic,
        .kind = CauseKind::kChange,
