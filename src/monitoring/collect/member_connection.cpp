@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "collect/request_counter.hpp"
-#include "etcd/permissions.hpp"
 #include "net/endpoint.hpp"
 #include "net/handshakes.hpp"
 

@@ -13,7 +13,6 @@
 #include "etcd/maintenance.hpp"
 #include "etcd/member_connections.hpp"
 #include "etcd/membership.hpp"
-#include "etcd/permissions.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::etcd {
@@ -195,7 +194,6 @@ Task<Result<ClusterState>> read_cluster_state(MemberConnections& connections) {
                                    book.own_addresses(book.members()[i]), failures));
   co_await async::when_all(std::move(requests));
   co_await read_status_at_endpoints(connections, state, failures);
-  // A member that denies the call must not count as down.
   if (failures.denial && !std::ranges::all_of(state.members, &MemberState::up)) {
     auto error = with_context(*failures.denial, "reading the status of the members");
     error.message += "; this release of etcd requires a user with the root role for that";

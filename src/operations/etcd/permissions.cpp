@@ -126,10 +126,6 @@ std::string remedy_for(std::string_view rpc, std::string_view user) {
              rpc == kStatusRpc ? "configure a `privileged` user with that role, " : "", name);
 }
 
-bool lacks_permission(const Error& error) {
-  return error.code == ErrorCode::kPermissionDenied || is_unknown_user(error);
-}
-
 void leave_status_to_privileged(std::vector<Permission>& ordinary) {
   const auto status = std::ranges::find(ordinary, kStatusRpc, &Permission::rpc);
   if (status == ordinary.end() || status->answer != Permission::Answer::kDenied) return;

@@ -38,9 +38,6 @@ struct Permission {
 Task<std::vector<Permission>> check_permissions(Client& client, LoginToCheck login,
                                                 Deadline deadline);
 
-/// etcd knows who is calling, but that user may not make the call. Another user may succeed.
-bool lacks_permission(const Error& error);
-
 /// The monitor repeats a denied Status with its privileged login. If that may call it, the
 /// `ordinary` login does not need to.
 void leave_status_to_privileged(std::vector<Permission>& ordinary);
