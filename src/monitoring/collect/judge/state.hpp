@@ -158,8 +158,7 @@ struct LogPosition {
   std::int64_t revision = 0;
 };
 
-/// What events last reported about the cluster, and the verdicts of the last judgement
-/// (events.cpp).
+/// What events last reported about the cluster, and the last judgement's verdicts (events.cpp).
 struct EventMemory {
   std::optional<Now> at;
   std::vector<model::Verdict> verdicts;
