@@ -23,18 +23,17 @@ std::string describe_lost_quorum(std::string_view cluster, const QuorumAssessmen
                      quorum.quorum_size);
 }
 
-std::string describe_margin(const QuorumAssessment& quorum) {
+std::string describe_margin(const QuorumAssessment& quorum, std::string_view works) {
   if (!quorum.has_quorum) return {};
   if (!*quorum.has_quorum) return "The cluster is not accepting writes.";
   if (quorum.available < quorum.quorum_size)
     return "It is not known yet whether the cluster still works.";
   if (quorum.failures_tolerated == 0)
-    return fmt::format("The cluster still works, but {} if one more member fails.",
+    return fmt::format("{}, but {} if one more member fails.", works,
                        quorum.unknown > 0 ? "may stop" : "stops");
   if (quorum.failures_tolerated == 1)
-    return "The cluster still works, and can lose one more member.";
-  return fmt::format("The cluster still works, and can lose {} more members.",
-                     quorum.failures_tolerated);
+    return fmt::format("{}, and can lose one more member.", works);
+  return fmt::format("{}, and can lose {} more members.", works, quorum.failures_tolerated);
 }
 
 std::size_t find_word(std::string_view text, std::string_view word) {

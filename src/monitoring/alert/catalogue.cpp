@@ -86,7 +86,8 @@ Finding to_finding(const model::Verdict& verdict) {
           .severity = verdict.severity,
           .summary = verdict.summary,
           .detail = verdict.detail,
-          .since = verdict.since};
+          .since = verdict.since,
+          .summary_after_outage = verdict.summary_after_outage};
 }
 
 void add_findings(const Rule& rule, const RuleInput& input, std::vector<Finding>& findings) {

@@ -426,6 +426,7 @@ AlertRecord& Engine::record_of(Slot& slot, const Finding& finding, Now now, cons
       &record);
   alert.severity = first_severity(slot.active, finding.severity);
   alert.summary = finding.summary;
+  alert.summary_after_outage = finding.summary_after_outage;
   alert.detail = finding.detail;
   alert.value = finding.value;
   alert.threshold = finding.threshold;
@@ -470,10 +471,12 @@ void Engine::renew(AlertRecord& record, Finding finding) {
   }
   const bool same_annotations = *alert.annotations == finding.annotations;
   const bool same = alert.summary == finding.summary && alert.detail == finding.detail &&
-                    alert.value == finding.value && alert.threshold == finding.threshold;
+                    alert.value == finding.value && alert.threshold == finding.threshold &&
+                    alert.summary_after_outage == finding.summary_after_outage;
   if (same && same_annotations) return;
   if (!same_annotations) alert.annotations = std::move(finding.annotations);
   alert.summary = std::move(finding.summary);
+  alert.summary_after_outage = std::move(finding.summary_after_outage);
   alert.detail = std::move(finding.detail);
   alert.value = finding.value;
   alert.threshold = finding.threshold;

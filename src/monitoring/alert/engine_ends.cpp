@@ -138,6 +138,7 @@ bool Engine::may_continue(AlertRecord& record, const Slot& slot, const RuleInput
     auto text = doubt ? std::move(doubt->text) : ending_text(alert.rule, alert.subject);
     if (alert.summary != text) {
       alert.summary = std::move(text);
+      alert.summary_after_outage.clear();
       alert.detail.clear();
       touch(record);
     }
@@ -181,6 +182,7 @@ void Engine::resolve(AlertRecord& record, std::string summary, Now now, Events& 
   alert.resolved_at = now.wall;
   if (!alert.cleared_at) alert.cleared_at = now.wall;
   alert.summary = std::move(summary);
+  alert.summary_after_outage.clear();
   alert.detail.clear();
   events.push_back({AlertEvent::What::kResolved, alert, now.wall});
 }

@@ -15,18 +15,6 @@ namespace etcdmon::alert {
 using model::Impact;
 using model::Severity;
 
-namespace {
-
-// The judge writes its texts for an observer who has not seen the outage.
-std::string after_outage(std::string summary) {
-  constexpr std::string_view kStill = "The cluster still works";
-  if (const auto at = summary.find(kStill); at != std::string::npos)
-    summary.replace(at, kStill.size(), "The cluster works again");
-  return summary;
-}
-
-}  // namespace
-
 Stage stage_of(const model::Alert& alert) {
   Stage stage{.severity = alert.severity};
   const auto* const rule = find_rule(alert.rule);
@@ -100,8 +88,8 @@ model::NotifiedAlert to_notified(const Report& report, bool follows_outage) {
     out.summary = has_stopped ? ending_text(out.rule, out.subject) : report.end;
     out.detail.clear();
     out.next = {};
-  } else if (follows_outage) {
-    out.summary = after_outage(std::move(out.summary));
+  } else if (follows_outage && !report.alert->summary_after_outage.empty()) {
+    out.summary = report.alert->summary_after_outage;
   }
   return out;
 }

@@ -119,9 +119,9 @@ std::string describe_loss(const RuleInput& input) {
                      missing > 1 ? "are" : "is", quorum.unknown > 0 ? "not responding" : "down");
 }
 
-std::string describe_risk(const RuleInput& input) {
+std::string describe_risk(const RuleInput& input, std::string_view works) {
   const auto& quorum = input.assessment.quorum;
-  if (input.assessment.service.writes == true) return model::describe_margin(quorum);
+  if (input.assessment.service.writes == true) return model::describe_margin(quorum, works);
   return fmt::format("One more failure {} the cluster.", quorum.unknown > 0 ? "may stop" : "stops");
 }
 
@@ -154,12 +154,14 @@ void quorum_at_risk(const RuleInput& input, std::vector<Finding>& findings) {
   if (quorum.has_quorum == false || quorum.available < quorum.quorum_size ||
       !is_risk_proven(input.assessment))
     return;
+  const auto loss = describe_loss(input) + ' ';
   findings.push_back(
       {.severity = Severity::kCritical,
-       .summary = fmt::format("{} {}", describe_loss(input), describe_risk(input)),
+       .summary = loss + describe_risk(input, model::kStillWorks),
        .detail = fmt::format("With all members up, it tolerates the loss of {}.", full),
        .value = quorum.failures_tolerated,
-       .threshold = full});
+       .threshold = full,
+       .summary_after_outage = loss + describe_risk(input, model::kWorksAgain)});
 }
 
 }  // namespace

@@ -33,11 +33,11 @@ void report_unstarted(const CheckContext& context, const Subject& subject, Stead
                            : entry.name.empty() ? "was added, but has never started"
                                                 : "has never joined the cluster";
   const auto url = entry.peer_urls.empty() ? std::string() : entry.peer_urls.front();
-  verdicts.add({Check::kMemberUnstarted, costs ? Severity::kWarning : Severity::kInfo, entry.id,
-                subject.label,
-                with_effect_of_loss(context, subject,
-                                    fmt::format("{} {}.", context.input.name_of(subject), what)),
-                runs ? evidence_of(*finding) : fmt::format("It is expected at {}.", url), since});
+  verdicts.add(with_effect_of_loss(
+      context, subject,
+      {Check::kMemberUnstarted, costs ? Severity::kWarning : Severity::kInfo, entry.id,
+       subject.label, fmt::format("{} {}.", context.input.name_of(subject), what),
+       runs ? evidence_of(*finding) : fmt::format("It is expected at {}.", url), since}));
 }
 
 void report_member(const CheckContext& context, std::size_t i, VerdictCollector& verdicts) {

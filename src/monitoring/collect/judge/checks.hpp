@@ -63,9 +63,9 @@ bool has_expired_certificate(const Subject& subject, WallTime now);
 /// The watches of all clients. nullopt: a member that may have some has not reported them.
 std::optional<double> count_watches(const CheckContext& context);
 
-/// `sentence` about a member that is down, and one about what that means for the cluster.
-std::string with_effect_of_loss(const CheckContext& context, const Subject& subject,
-                                std::string sentence);
+/// Adds to the summary of a member that is down what that means for the cluster.
+model::Verdict with_effect_of_loss(const CheckContext& context, const Subject& subject,
+                                   model::Verdict verdict);
 
 /// The verdicts of all checks.
 std::vector<model::Verdict> find_verdicts(const CheckContext& context);

@@ -6,6 +6,7 @@
 
 #include "collect/judge/checks.hpp"
 #include "collect/judge/links.hpp"
+#include "model/texts.hpp"
 
 namespace etcdmon::collect {
 
@@ -229,14 +230,14 @@ std::vector<std::size_t> find_cut_off(const Links& links, const LinkMemory& memo
 }
 
 // What applications notice.
-std::string describe_effect(const CheckContext& context, bool serving) {
-  if (!serving) return " The cluster is not accepting writes.";
+std::string describe_effect(const CheckContext& context, std::string_view works) {
+  if (context.quorum.has_quorum == false) return " The cluster is not accepting writes.";
   // Another verdict says that all writes fail, or the election has yet to show whether they do.
   if (has_alarm(context) || context.electing()) return {};
   const auto& cut_off = context.partition.cut_off;
-  if (cut_off.empty()) return " The cluster still works.";
+  if (cut_off.empty()) return fmt::format(" {}.", works);
   return fmt::format(
-      " The cluster still works, but requests through {} fail.",
+      " {}, but requests through {} fail.", works,
       cut_off.size() > 2 ? fmt::format("{} members", cut_off.size()) : join_names(cut_off));
 }
 
@@ -304,13 +305,18 @@ void report_partition(const CheckContext& context, VerdictCollector& verdicts) {
   }
   auto detail = partition.suspected ? std::string("The members' metrics have not confirmed it yet.")
                                     : fmt::format("Disconnected links: {}.", links);
-  verdicts.add(
-      Check::kPartition, serving ? Severity::kWarning : Severity::kCritical,
-      fmt::format("Network fault in {}: {}.{}", context.input.cluster(),
+  const auto fault =
+      fmt::format("Network fault in {}: {}.", context.input.cluster(),
                   partition.text.size() > kLongestText ? "many members cannot reach each other"
-                                                       : partition.text,
-                  describe_effect(context, serving)),
-      std::move(detail));
+                                                       : partition.text);
+  verdicts.add({.check = Check::kPartition,
+                .severity = serving ? Severity::kWarning : Severity::kCritical,
+                .member = {},
+                .subject = {},
+                .summary = fault + describe_effect(context, model::kStillWorks),
+                .detail = std::move(detail),
+                .since = {},
+                .summary_after_outage = fault + describe_effect(context, model::kWorksAgain)});
 }
 
 }  // namespace etcdmon::collect

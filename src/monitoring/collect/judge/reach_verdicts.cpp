@@ -99,23 +99,34 @@ void report_unreachable(const CheckContext& context, std::size_t i, VerdictColle
   const bool catches_up =
       reach.is_starting && receives_snapshot(context.input, context.memory.members, id);
   const auto what = catches_up ? "is starting: it is receiving a snapshot" : describe(reach);
-  auto summary = reach.is_heard
-                     ? fmt::format("{} is up, but this monitor cannot reach it.", name)
-                     : with_effect_of_loss(context, subject, fmt::format("{} {}.", name, what));
-  verdicts.add({Check::kMemberUnreachable, Severity::kWarning, id, subject.label,
-                std::move(summary), detail_of_silence(context, i), reach.not_well_since,
-                reach.is_heard});
+  auto summary = reach.is_heard ? fmt::format("{} is up, but this monitor cannot reach it.", name)
+                                : fmt::format("{} {}.", name, what);
+  model::Verdict verdict{Check::kMemberUnreachable,
+                         Severity::kWarning,
+                         id,
+                         subject.label,
+                         std::move(summary),
+                         detail_of_silence(context, i),
+                         reach.not_well_since,
+                         reach.is_heard};
+  if (!reach.is_heard) verdict = with_effect_of_loss(context, subject, std::move(verdict));
+  verdicts.add(std::move(verdict));
 }
 
 }  // namespace
 
-std::string with_effect_of_loss(const CheckContext& context, const Subject& subject,
-                                std::string sentence) {
+model::Verdict with_effect_of_loss(const CheckContext& context, const Subject& subject,
+                                   model::Verdict verdict) {
   // Another verdict says that all writes fail.
-  if (has_alarm(context) || context.quorum.has_quorum == false) return sentence;
-  const auto effect = subject.voter ? model::describe_margin(context.quorum)
-                                    : std::string("It is a learner: the cluster works without it.");
-  return effect.empty() ? sentence : fmt::format("{} {}", sentence, effect);
+  if (has_alarm(context) || context.quorum.has_quorum == false) return verdict;
+  if (!subject.voter) {
+    verdict.summary += " It is a learner: the cluster works without it.";
+  } else if (context.quorum.has_quorum.has_value()) {
+    verdict.summary_after_outage =
+        verdict.summary + ' ' + model::describe_margin(context.quorum, model::kWorksAgain);
+    verdict.summary += ' ' + model::describe_margin(context.quorum);
+  }
+  return verdict;
 }
 
 void report_reach(const CheckContext& context, VerdictCollector& verdicts) {
@@ -144,9 +155,10 @@ void report_reach(const CheckContext& context, VerdictCollector& verdicts) {
       auto summary = reach.shown_by_peer_port.empty()
                          ? fmt::format("{} is hanging: it is running, but not responding.", name)
                          : fmt::format("{} {}.", name, reach.shown_by_peer_port);
-      verdicts.add({Check::kMemberHung, Severity::kWarning, id, subject.label,
-                    with_effect_of_loss(context, subject, std::move(summary)),
-                    detail_of_silence(context, i), reach.not_well_since});
+      verdicts.add(with_effect_of_loss(
+          context, subject,
+          {Check::kMemberHung, Severity::kWarning, id, subject.label, std::move(summary),
+           detail_of_silence(context, i), reach.not_well_since}));
     } else if (reach.reach == Reach::kBackendBusy) {
       const bool long_busy = context.input.now - reach.since >= kBusyTooLong;
       verdicts.add({Check::kBackendBusy, long_busy ? Severity::kWarning : Severity::kInfo, id,
