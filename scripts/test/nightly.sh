@@ -201,7 +201,7 @@ run_part() {
       ;;
     simulation)
       TARGETS="unit_tests week_tests" ETCDMON_SEEDS=${ETCDMON_SEEDS:-200} scripts/test/test.sh release -L unit
-      ETCDMON_SEQUENCES=${ETCDMON_SEQUENCES:-30000} build/release/bin/week_test --gtest_filter='RandomFaults*'
+      ETCDMON_SEQUENCES=${ETCDMON_SEQUENCES:-30000} build/release/bin/week_random_test --gtest_filter='RandomFaults*'
       ;;
     etcd-*) test_on_etcd "${1#etcd-}" ;;
     dashboards)
