@@ -176,6 +176,22 @@ TEST_P(OutboxContract, AResolvedMessageIsNotReplaced) {
   EXPECT_THAT(keys("slack"), testing::ElementsAre("a"));
 }
 
+TEST_P(OutboxContract, AStartIsNotReplacedByItsEnd) {
+  const auto start = note("slack", "a");
+  auto end = note("slack", "a", model::NotificationKind::kChanged, 5);
+  end.alerts.push_back(end.alerts.at(0));
+  end.alerts.at(0).resolved = true;
+  end.alerts.at(1).id = "remains";
+  push({start});
+  push({end});
+  for (const auto& expected : {start, end}) {
+    const auto next = claim("slack");
+    ASSERT_EQ(next.size(), 1U);
+    EXPECT_EQ(next[0].notification, expected);
+    ASSERT_TRUE(settle(next[0], {.kind = Settlement::Kind::kDelivered}));
+  }
+}
+
 TEST_P(OutboxContract, AWaitingPageIsOnlyReplacedByAMessageWithThatPage) {
   const auto paging = [](const char* page, int second) {
     auto message = note("pager", "a", model::NotificationKind::kChanged, second);

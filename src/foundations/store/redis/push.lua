@@ -146,9 +146,24 @@ local function pages_of(body)
   return pages
 end
 
--- Later messages repeat neither an end, nor the page of a problem that a worse one hides.
+-- True: `newer` resolves an alert of `waiting`. An alert that moves to another page is listed twice.
+local function ends_alert_of(waiting, newer)
+  if waiting == '' or not string.find(newer, '"resolved":true', 1, true) then return false end
+  local fires = {}
+  for _, alert in ipairs(cjson.decode(newer).alerts) do
+    fires[alert.id] = fires[alert.id] or not alert.resolved
+  end
+  for _, alert in ipairs(cjson.decode(waiting).alerts) do
+    if fires[alert.id] == false then return true end
+  end
+  return false
+end
+
+-- Later messages repeat neither an end, nor the page of a problem that a worse one hides. An end must
+-- not arrive without its start.
 local function can_replace(waiting, newer)
   if string.find(waiting, '"resolved":true', 1, true) then return false end
+  if ends_alert_of(waiting, newer) then return false end
   if not string.find(waiting, '"destination":', 1, true) then return true end
   local kept = pages_of(newer)
   for page in pairs(pages_of(waiting)) do
