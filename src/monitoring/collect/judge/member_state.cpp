@@ -35,8 +35,9 @@ bool do_requests_fail(const CheckContext& context, std::size_t i,
   const auto proves_it = [&member](const model::Verdict& verdict) {
     return verdict.member == member.id && model::fails_requests(verdict);
   };
+  const bool runs = is_alive(member.reach.reach) || member.reach.is_heard;
   return std::ranges::any_of(verdicts, proves_it) ||
-         std::ranges::count(context.memory.links.cut_off, member.id) > 0 ||
+         (runs && std::ranges::count(context.memory.links.cut_off, member.id) > 0) ||
          (member.reach.takes_part() && context.quorum.has_quorum == false);
 }
 

@@ -286,7 +286,12 @@ model::PartitionAssessment judge_partition(const JudgeInput& input, MemberMemori
   const auto cut_off = partition.kind == PartitionKind::kNone ? std::vector<std::size_t>()
                                                               : find_cut_off(links, memory);
   partition.cut_off = names_of(links, cut_off);
-  memory.cut_off.clear();
+  // A member that hangs for a moment has not found its leader meanwhile.
+  std::erase_if(memory.cut_off, [&](MemberId id) {
+    const auto row =
+        static_cast<std::size_t>(std::ranges::find(peers.members, id) - peers.members.begin());
+    return row >= links.size() || links.alive[row] || links.member(row).linearizable.failures == 0;
+  });
   for (const auto row : cut_off) memory.cut_off.push_back(peers.members[row]);
   name_unreachable_from_us(input, members, partition);
   return partition;
