@@ -19,6 +19,9 @@ namespace {
 // The cause of the previous fault is still found while its values fade.
 constexpr std::chrono::seconds kIdentifiedAfter{15};
 
+// A shorter gap is no repair: an election, for example, interrupts the evidence for a cut link.
+constexpr std::chrono::seconds kShortestPause{5};
+
 // Many faults raise the alerts of these kinds, so the next one may begin before they resolve.
 constexpr auto kOfManyFaults = kinds::kSlowRequests | kinds::kEarlySign | kinds::kPartition;
 
@@ -75,7 +78,9 @@ void Engine::renew_problem(AlertRecord& record, RuleDiagnoses& diagnoses, bool h
   const auto now = input.seen.at;
   auto& alert = record.alert;
   auto& pause = record.paused_until;
-  if (alert.evidence == kEnding && kOfManyFaults.has(ref_of(alert.rule, {}).kind)) pause = now;
+  if (alert.evidence == kEnding && now.steady - record.last_true >= kShortestPause &&
+      kOfManyFaults.has(ref_of(alert.rule, {}).kind))
+    pause = now;
   // After a restart, a rule may only lack its data.
   if (alert.evidence == kHidden || record.remembered) pause.reset();
   const bool is_due =
