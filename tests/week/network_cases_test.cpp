@@ -31,10 +31,8 @@ const FaultCase kNetworkCases[] = {
      {"Warning: Network fault in shop: s1 and s3 cannot reach each other. The cluster still works, "
       "but requests through s3 fail.",
       "CRITICAL: 100 % of the requests to s3 of shop are failing.",
+      "Resolved: the members of shop can reach each other again. The partition lasted 10 min.",
       "Warning: s2 of shop is down. The cluster still works, but stops if one more member fails.",
-      "Resolved: Requests to s3 of shop are succeeding again. The error rate was high for 9 min 50 "
-      "s. Not "
-      "resolved: s2 of shop is down.",
       "Resolved: s2 of shop is responding again. It was down for 10 min."}},
     {"MemberIsReplacedAfterTwoPartitions",
      {{0s, kCutLink, 2},
@@ -64,7 +62,8 @@ const FaultCase kNetworkCases[] = {
      {{600s, kCorrupt, 3}, {660s, kRaiseCorrupt, 0}, {1200s, kCutLink, 1}},
      {"CRITICAL: the members of shop have different data, so etcd refuses all writes.",
       "Warning: Network fault in shop: s1 and s2 cannot reach each other.",
-      "Resolved: the members of shop can reach each other again. The partition lasted 10 min.",
+      "Resolved: the members of shop can reach each other again. The partition lasted 10 min. Not "
+      "resolved: The cluster shop refuses all writes until its CORRUPT alarm is disarmed.",
       "Resolved: the CORRUPT alarm on shop has been cleared. It lasted 20 min."}},
     {"SlowMemberIsCutOff",
      {{725s, kSlowDisk, 2}, {840s, kIsolate, 2}},

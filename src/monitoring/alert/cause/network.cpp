@@ -20,6 +20,8 @@ using model::CauseKind;
 std::vector<MemberId> ends_of_cut(const model::Assessment& assessment) {
   const auto& groups = assessment.partition.groups;
   if (groups.size() == 2 && groups[0].size() > groups[1].size()) return groups[1];
+  // The other members are down.
+  if (groups.size() == 2 && groups[0].size() == 1) return {groups[0].front(), groups[1].front()};
   const auto& peers = assessment.peers;
   const auto count = peers.members.size();
   if (!groups.empty() || peers.cells.size() != count * count) return {};
@@ -60,8 +62,9 @@ Diagnosis find_cut_links(const Measurements& cluster) {
     if (const auto end = cluster.find(id)) ends.push_back(cluster.name(*end));
   }
   std::ranges::sort(ends);
+  const bool is_one_link = partition.groups.empty() || partition.groups.front().size() == 1;
   return make_cause({CauseKind::kNetwork, ends, std::string(model::culprits::kCut)},
-                    describe_cut(ends, partition.groups.empty()), std::move(evidence));
+                    describe_cut(ends, is_one_link), std::move(evidence));
 }
 
 Diagnosis find_lossy_monitor_link(const Measurements& cluster) {
