@@ -4,6 +4,7 @@
 #include <chrono>
 #include <functional>
 #include <optional>
+#include <vector>
 
 #include <fmt/format.h>
 
@@ -20,6 +21,14 @@ using model::Evidence;
 
 // A shorter pause does not end an outage.
 constexpr std::chrono::seconds kOutageIsOver{5};
+// A quorum that is lost again after this time is another outage, also if its alert still fires.
+constexpr std::chrono::minutes kNextOutage{1};
+// After a repair, the streams between two followers take this long to recover.
+constexpr std::chrono::seconds kLinksRecover{30};
+// A problem that was hidden for this long may have been repaired and have returned meanwhile.
+constexpr std::chrono::minutes kLongAbsence{2};
+// Nothing measures these while a member is away.
+constexpr auto kNeedsMember = ProblemKind::kFailingRequests | ProblemKind::kPartition;
 
 // The rules of these report different stages, and each states the time of its own.
 constexpr auto kInStages = kinds::kLostMember | kinds::kCertificates | ProblemKind::kFewerMembers;
@@ -50,7 +59,30 @@ std::string describe_total(const model::Incident& incident, Duration own, WallTi
                      incident.has_blind_spot() ? "at least " : "", human_duration(total));
 }
 
+// The time in which the problem of the alert was found; several if note_absence() has divided it.
+std::vector<Duration> parts_of(const ProblemRecord& record, const model::Alert& resolved) {
+  const auto from =
+      kNeedsMember.has(record.key.family) ? resolved.pending_since : *resolved.cleared_at;
+  std::vector<Duration> parts;
+  for (const auto& [since, until] : record.spans.ended) {
+    if (since >= *resolved.cleared_at || until < from) continue;
+    parts.push_back(until - since -
+                    (since <= resolved.pending_since ? resolved.paused : Duration(0)));
+  }
+  return parts;
+}
+
 }  // namespace
+
+bool is_recovering(const Report& report, const model::Assessment& assessment) {
+  const auto& alert = *report.alert;
+  // A partition is critical only while the cluster has no quorum.
+  const bool has_caused_outage = report.stage.severity < model::Severity::kCritical &&
+                                 report.severity_since > alert.firing_since;
+  return has_caused_outage && assessment.at.wall - report.severity_since < kLinksRecover &&
+         assessment.partition.cut_off.empty() &&
+         ref_of(alert.rule, {}).kind == ProblemKind::kPartition;
+}
 
 Phase phase_of_firing(const model::Alert& alert, bool has_stopped) {
   switch (alert.evidence) {
@@ -84,6 +116,8 @@ bool note_pauses(ProblemRecord& record, WallTime now) {
     if (now - *record.paused_at >= kOutageIsOver)
       record.returned_at =
           std::max(alert.returned_at.value_or(alert.pending_since), *record.paused_at);
+    if (record.key.family == ProblemKind::kNoQuorum && now - *record.paused_at >= kNextOutage)
+      record.since = *record.returned_at;
     record.paused_at.reset();
     return true;
   }
@@ -94,6 +128,24 @@ bool note_pauses(ProblemRecord& record, WallTime now) {
     end = std::max(end, report.alert->cleared_at);
   }
   return std::exchange(record.paused_at, end) != end;
+}
+
+void note_absence(ProblemRecord& record, const model::Assessment& assessment) {
+  const auto& subject = record.key.subject;
+  const auto is_away = [&subject](const model::MemberAssessment& member) {
+    return !member.state.responds() && (subject.empty() || member.name == subject);
+  };
+  if (!kNeedsMember.has(record.key.family) || std::ranges::none_of(assessment.members, is_away))
+    return;
+  const auto now = assessment.at.wall;
+  for (const auto& report : record.reports) {
+    const auto& alert = *report.alert;
+    if (report.phase != Phase::kHidden || !alert.cleared_at ||
+        now - *alert.cleared_at < kLongAbsence)
+      continue;
+    record.spans.add({std::max(alert.pending_since, record.since), *alert.cleared_at});
+    record.since = now;
+  }
 }
 
 void note_start(const model::Alert& fired, ProblemRecord& record) {
@@ -123,14 +175,12 @@ std::string end_of(const ProblemRecord& record, const model::Alert& resolved,
                    const RuleInput* input, const model::Incident* incident) {
   auto ending = ending_of(resolved);
   auto text = resolved.summary;
-  const auto span = std::ranges::find_if(record.spans.ended, [&](const model::Outage& one) {
-    return one.since < *resolved.cleared_at && *resolved.cleared_at <= one.until;
-  });
-  if (span != record.spans.ended.end() && input != nullptr && resolved.is_end_seen &&
-      !is_only_note(resolved)) {
-    const auto whole = span->until - span->since - resolved.paused;
-    if (whole >= std::chrono::seconds(1) && whole != ending.lasted) {
-      ending.lasted = whole;
+  const auto parts = parts_of(record, resolved);
+  if (!parts.empty() && input != nullptr && resolved.is_end_seen && !is_only_note(resolved)) {
+    const auto longest = std::ranges::max(parts);
+    if (longest >= std::chrono::seconds(1) && longest != ending.lasted) {
+      ending.lasted = longest;
+      ending.is_unobserved = ending.is_unobserved || parts.size() > 1;
       text = ended_text(*input, resolved, ending);
     }
   }

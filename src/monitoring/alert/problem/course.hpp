@@ -10,6 +10,9 @@ namespace etcdmon::alert {
 
 struct RuleInput;  // alert/rule_input.hpp
 
+/// Whether the report is about a partition that has just given the quorum back, and of which only
+/// links between followers are left. Their measurements are older than the repair.
+bool is_recovering(const Report& report, const model::Assessment& assessment);
 /// `has_stopped`: the view of its cluster shows that the problem has ended.
 Phase phase_of_firing(const model::Alert& alert, bool has_stopped);
 /// Also notes the breaks of the report. False: it has this phase already.
@@ -17,6 +20,9 @@ bool set_phase(Report& report, Phase phase, WallTime now);
 /// Sets ProblemRecord::paused_at and returned_at, if the problem is an outage. True: they changed.
 bool note_pauses(ProblemRecord& record, WallTime now);
 
+/// Ends the span of a partition or of failing requests that the absence of a member has hidden for
+/// long. If the problem returns, its end states the longest span as a lower bound.
+void note_absence(ProblemRecord& record, const model::Assessment& assessment);
 /// Call it before an alert that begins to fire has its report. Sets ProblemRecord::since.
 void note_start(const model::Alert& fired, ProblemRecord& record);
 /// Adds the time of an alert that has resolved to ProblemRecord::spans.

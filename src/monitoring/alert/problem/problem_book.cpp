@@ -268,7 +268,8 @@ void ProblemBook::judge_built_in(const Step& step, Now now) {
       }
       const auto& [alert, basis] = std::tie(current->second.alert, current->second.basis);
       if (course_of(*report.alert) != course_of(alert)) note_firing(current->second, step, now);
-      if (set_phase(report, phase_of_firing(alert, has_stopped(alert)), now.wall))
+      const bool heals = step.view != nullptr && is_recovering(report, step.view->assessment);
+      if (set_phase(report, phase_of_firing(alert, heals || has_stopped(alert)), now.wall))
         ++record.revision;
       // One such alert continues while one member returns and another one fails.
       if (record.key.family == ProblemKind::kFewerMembers &&
@@ -285,6 +286,7 @@ void ProblemBook::judge_built_in(const Step& step, Now now) {
       report.incident.is_cause = incident != nullptr && incident->cause == alert.id;
     }
     if (note_pauses(record, now.wall)) ++record.revision;
+    if (step.view != nullptr) note_absence(record, step.view->assessment);
   }
   const auto has_changed = [](const Entry* one) { return one->published != one->record.revision; };
   if (std::ranges::none_of(entries, has_changed)) return;
