@@ -194,7 +194,8 @@ class AlertWriter {
     }
     const auto& record = *item.problem->record;
     const auto last = record.outage_ended_at ? reader_.last_message(record.cluster) : std::nullopt;
-    auto alert = as_told(item, reader_.told(*item.problem), last && *last < record.outage_ended_at);
+    auto alert =
+        as_told(item, reader_.told(*item.problem), last && *last <= record.outage_ended_at);
     if (const auto& acknowledged = item.alert->acknowledged; acknowledged && !is_later(item))
       alert.acknowledged_by = acknowledged->first->by;
     return alert;

@@ -14,6 +14,8 @@ using State = ShownAlert::State;
 constexpr std::size_t kMostAnswers = 8;
 // `group_interval` counts from the last message, also without a `dedup_window`.
 constexpr std::chrono::minutes kShortestKept{2};
+// For this long after an outage, a message says "works again" to a reader who has missed its end.
+constexpr std::chrono::hours kOutageRecalled{1};
 
 void add_answer(const Basis& answer, std::vector<std::string>& sent) {
   if (answer.text.empty()) return;
@@ -61,6 +63,25 @@ bool is_implied(Item item, const std::vector<Item>& listed, const Policy& policy
     const auto& cause = other.report();
     return !other.problem->record->is_consequence() && cause.incident.key == effect.incident.key &&
            cause.stage.severity >= effect.stage.severity && effect.is(&Relation::includes, cause);
+  });
+}
+
+// Whether the next message about the cluster may refer to the one that `told` is from: "Not
+// resolved" does, and so does "works again".
+bool is_referred_to(const Told& told, const ProblemRecord& own, const Reader& reader,
+                    Timer& timer) {
+  if (reader.last_message(own.cluster) > told.at.wall) return false;
+  if (own.outage_ended_at >= told.at.wall &&
+      timer.waits_until(*own.outage_ended_at + kOutageRecalled))
+    return true;
+  const auto had_begun = [&told](const Report& report) {
+    return report.fires() && report.alert->pending_since <= told.at.wall;
+  };
+  return std::ranges::any_of(reader.related_in(own.cluster), [&](const RoutedProblem* other) {
+    if (reader.known(*other) != nullptr) return true;
+    return kinds::kOutages.has(other->record->key.family) &&
+           std::ranges::any_of(other->record->reports, had_begun) &&
+           timer.waits_until(timer.now().wall + kShortestKept);
   });
 }
 
@@ -214,12 +235,7 @@ void forget_settled(const Policy& policy, Timer& timer, Reader& reader) {
       return !shown.is_open() || (told->belief == Belief::kListed &&
                                   problem.alert(shown.id).report->phase == Phase::kOver);
     };
-    // "Not resolved" refers to the last message about the cluster, which may have been this end.
-    const auto& cluster = problem.record->cluster;
-    const auto is_known = [&reader](const RoutedProblem* one) { return reader.known(*one); };
-    if (!problem.stands_alone() && reader.last_message(cluster) <= told->at.wall &&
-        std::ranges::any_of(reader.related_in(cluster), is_known))
-      continue;
+    if (!problem.stands_alone() && is_referred_to(*told, *problem.record, reader, timer)) continue;
     const auto kept = std::max<Duration>(policy.dedup_window, kShortestKept);
     if (std::ranges::all_of(told->alerts, is_settled) && !timer.waits_until(told->at.steady + kept))
       reader.forget(problem);
