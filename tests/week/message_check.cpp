@@ -159,6 +159,11 @@ bool MessageCheck::has_reason(const model::Notification& message, const Paragrap
                subjects_of(first),
                [&](const std::string& member) { return known->second.members.contains(member); });
   }
+  // check_truth() compares this with the simulated faults.
+  if (std::ranges::any_of(paragraph.statements, [](const Statement& statement) {
+        return statement.text.starts_with("The diagnosis has changed");
+      }))
+    return true;
   if (known == reader.open.end()) {
     const auto subject = subject_of(paragraph.statements.front());
     return std::ranges::none_of(reader.open, [&](const auto& item) {
@@ -170,11 +175,6 @@ bool MessageCheck::has_reason(const model::Notification& message, const Paragrap
   if (paragraph.level() > known->second.level) return true;
   if (is_pager && rings_for_returned_outage(message, paragraph, known->second)) return true;
   if (reports_own_problem(first) && !known->second.known.contains(subject_of(first))) return true;
-  // check_truth() compares this with the simulated faults.
-  if (std::ranges::any_of(paragraph.statements, [](const Statement& statement) {
-        return statement.text.starts_with("The diagnosis has changed");
-      }))
-    return true;
   // A member that is down does not explain that another one is slow.
   const auto& members = truth_.history(paragraph.cluster).back().state.members;
   if (!known->second.named.contains(subject_of(first)) &&
@@ -231,6 +231,18 @@ void MessageCheck::Reader::end(const Paragraph& paragraph) {
   std::erase_if(open, [](const auto& item) { return item.second.alerts.empty(); });
 }
 
+// A message that moves an alert to the page of another incident resolves its former page.
+void MessageCheck::Reader::follow_moves(const model::Notification& message) {
+  for (const auto& alert : message.alerts) {
+    if (!alert.resolved || alert.fires_elsewhere) continue;
+    std::erase_if(open, [&alert](const auto& item) {
+      const auto& [key, incident] = item;
+      return key != alert.incident && incident.page == alert.page &&
+             incident.alerts == std::set{alert.id};
+    });
+  }
+}
+
 void MessageCheck::Reader::note(const Paragraph& paragraph, WallTime at) {
   const auto [found, is_new] = open.try_emplace(paragraph.incident);
   auto& incident = found->second;
@@ -270,13 +282,15 @@ void MessageCheck::receive(const model::Notification& message, WallTime at) {
   if (paragraphs.empty()) return;
   check_reason(message, paragraphs, reader);
   for (const auto& paragraph : paragraphs) check_truth(message, paragraph, reader);
+  if (message.channel == "pagerduty") reader.follow_moves(message);
   for (const auto& paragraph : paragraphs) {
     reader.last_message[paragraph.cluster] = message.created_at;
     if (paragraph.is_end) {
       reader.end(paragraph);
     } else {
       reader.note(paragraph, message.created_at);
-      reader.open.at(paragraph.incident).page = message.alerts.front().page;
+      const auto firing = std::ranges::find(message.alerts, false, &model::NotifiedAlert::resolved);
+      reader.open.at(paragraph.incident).page = firing->page;
     }
     reader.clusters[paragraph.cluster].push_back(
         {.since = at,

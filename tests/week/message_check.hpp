@@ -61,7 +61,7 @@ class MessageCheck {
     std::set<std::string> named;    ///< what their titles said
     std::set<std::string> alerts;   ///< ids
     std::set<std::string> members;  ///< with a problem that a title named
-    std::string page;               ///< of the last message
+    std::string page;               ///< that the last message left open
   };
   /// What the users of a channel believe about a cluster, from `since` on.
   struct Belief {
@@ -74,6 +74,7 @@ class MessageCheck {
   struct Reader {
     bool knows(const Paragraph& paragraph) const;
     void end(const Paragraph& paragraph);
+    void follow_moves(const model::Notification& message);
     void note(const Paragraph& paragraph, WallTime at);
 
     std::map<std::string, OpenIncident> open;             ///< by key
