@@ -73,73 +73,23 @@ check:
 
 # A message of the simulated week is false, missing or superfluous (tests/week).
 week:
-  - mistake: an end without a start
-    seeds: [16273]
-    user_sees: When faults overlap, a resolved notification may name a problem that was not notified by itself.
-
   - mistake: 'nothing new: Network fault in {shop}: {s3} may be cut off from the leader {s1}'
     seeds: [8776]
-    user_sees: &repeated When one of several faults changes, a problem that you already know may be notified again.
-  - mistake: 'nothing new: The database of {shop} is full, so etcd refuses all writes'
-    seeds: [16853]
-    user_sees: *repeated
-  - mistake: 'nothing new: {s1} of {shop} is slow: median read latency is {0.18 s} (limit {0.1 s})'
-    seeds: [14007]
-    user_sees: *repeated
+    user_sees: While a member is down, the monitor cannot see its cut links. A partition that outlasts that time may be paged again.
 
-  - mistake: 'untrue: [The partition lasted|A partition was suspected for] {10 min}'
-    steps: '{{0s, kCutLink, 2}, {600s, kStop, 1}, {600s, kHealNetwork, 0}, {760s, kIsolate, 3}}'
-    also: ['no end: some requests fail']
-    user_sees: &too_long >-
-      While a member is down, the monitor may miss that a partition or failing requests have ended.
-      The resolved notification is then late, and its duration includes that time.
-  - mistake: 'untrue: The error rate was high for {10 min}'
-    seeds: [23852, 29898]
-    user_sees: *too_long
-  - mistake: 'no end: applications work'
-    seeds: [8776]
-    user_sees: *too_long
-
-  - mistake: 'untrue: Network fault in {shop}: {s2 and s3} cannot reach each other'
-    seeds: [25727]
-    user_sees: &outdated The notification that an outage is over may still list a cut link or a slow disk that was repaired shortly before, with its next step.
-  - mistake: 'untrue: Repair the network of {s3}: its [links|link] to {s1 and s2} [are|is] cut'
-    seeds: [25727]
-    user_sees: *outdated
-  - mistake: 'untrue: If only the large ping fails, check the MTU'
-    seeds: [25727]
-    user_sees: *outdated
-  - mistake: 'untrue: Do not restart anything'
-    seeds: [25727]
-    user_sees: *outdated
   - mistake: 'untrue: The disk of {s1} of {shop} is slow: p99 fsync latency is {1.9 s} (limit {1 s})'
     seeds: [7149]
-    user_sees: *outdated
-
-  - mistake: '"still", but not at the previous message: The cluster [still works|works again], but requests through {s3} fail'
-    seeds: [12868]
-    user_sees: If an outage ends during a silence, the next notification may say that the cluster "still works".
-
+    user_sees: &repaired_disk For up to two minutes after a slow disk is repaired, a notification may still name it.
   - mistake: 'untrue: It is the leader, so it delays all writes'
     seeds: [13072]
-    user_sees: &repaired_disk For up to two minutes after a slow disk is repaired, a notification may still name it.
+    user_sees: *repaired_disk
   - mistake: 'untrue: Possible cause: The disks of {s1 and s2} are slow'
     seeds: [12251, 16905, 26939]
     user_sees: *repaired_disk
 
   - mistake: 'untrue: The diagnosis has changed since the last notification'
     seeds: [23916]
-    user_sees: A notification about a second slow disk may wrongly say that the diagnosis has changed.
-
-  - mistake: 'untrue: It was down for {10 min}'
-    seeds: [14690]
-    user_sees: &duration If a problem returns or overlaps with another one, the duration in its resolved notification may be wrong.
-  - mistake: 'untrue: [It was without one|They failed|It was behind] for {10 min}'
-    seeds: [3559, 16685, 20326, 27841]
-    user_sees: *duration
-  - mistake: 'untrue: [The partition lasted|A partition was suspected for] {10 min}'
-    seeds: [4915, 12555]
-    user_sees: *duration
+    user_sees: If a second disk becomes slow just before an outage, it is found only afterwards, and notified as a changed diagnosis.
 
   - mistake: 'no end: some requests fail'
     seeds: [21508, 28651]

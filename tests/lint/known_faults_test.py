@@ -17,7 +17,7 @@ FIELDS = {
     "matrix": ({"violation"}, {"cells", "sometimes", "overlapping"}, set()),
 }
 # Lower it with each fix. It is not meant to rise.
-ENTRY_COUNT = 31
+ENTRY_COUNT = 17
 
 
 class KnownFaults(unittest.TestCase):

@@ -173,7 +173,33 @@ TEST(FixedFailures, StayFixed) {
       random_steps(22524),
       random_steps(27124),
       random_steps(27744),
-      random_steps(29154)};
+      random_steps(29154),
+      // A queued message is not replaced by its own end.
+      random_steps(16273),
+      // A returned outage, and a disk that is slow again, are news.
+      random_steps(16853),
+      random_steps(14007),
+      // The duration leaves out the time in which a member was away, or the quorum was back.
+      random_steps(23852),
+      random_steps(29898),
+      random_steps(100868),
+      random_steps(14690),
+      random_steps(100965),
+      // A partition that has given the quorum back is not listed.
+      random_steps(25727),
+      random_steps(101173),
+      // An outage ends during a silence.
+      random_steps(12868),
+      // A member that is cut off hangs for a moment.
+      random_steps(3559),
+      random_steps(16685),
+      random_steps(20326),
+      random_steps(27841),
+      // A second cut link causes an election.
+      random_steps(4915),
+      random_steps(12555),
+      // The link between the two members that run is repaired.
+      {{0s, kCutLink, 2}, {600s, kStop, 1}, {600s, kHealNetwork, 0}, {760s, kIsolate, 3}}};
   for (const auto& steps : table) {
     const Played played(steps);
     for (const auto& mistake : played.mistakes)
