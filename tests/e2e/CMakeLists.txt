@@ -14,7 +14,7 @@ etcdmon_test(e2e_test
                      storm_test.cpp alert_stories_test.cpp access_test.cpp commands_test.cpp config_check_test.cpp next_step_test.cpp
                      anomalies_test.cpp explain_command_test.cpp member_command_test.cpp check_upgrade_test.cpp installations_test.cpp
                      released.cpp released_schema.cpp released_interface_test.cpp released_data_test.cpp downgrade_test.cpp
-             LIBS etcdmon_kit etcdmon_store etcdmon_alert etcdmon_api nlohmann_json::nlohmann_json LABEL e2e TIMEOUT 240)
+             LIBS etcdmon_kit etcdmon_store etcdmon_alert etcdmon_api etcdmon_snapshot nlohmann_json::nlohmann_json LABEL e2e TIMEOUT 240)
 add_dependencies(e2e_test etcd-monitor etcdmon etcdmon_client_library) # InstalledLibrary installs them
 
 # Debian's own Python has the packages that install-deps.sh installs; PATH may find another one first.

@@ -7,8 +7,8 @@
 
 #include <fmt/format.h>
 
-#include "api/http/gzip.hpp"
 #include "base/testing/folders.hpp"
+#include "snapshot/files/gzip.hpp"
 
 namespace etcdmon::released {
 
@@ -95,7 +95,7 @@ std::filesystem::path ReleaseTest::path(const std::string& name) {
 }
 
 std::string ReleaseTest::text(const std::string& name) {
-  if (std::filesystem::exists(path(name + ".gz"))) return api::gunzip(text(name + ".gz"));
+  if (std::filesystem::exists(path(name + ".gz"))) return snapshot::gunzip(text(name + ".gz"));
   std::ifstream in(path(name), std::ios::binary);
   if (!in) throw std::runtime_error(path(name).string() + " cannot be read");
   return {std::istreambuf_iterator<char>(in), {}};

@@ -7,15 +7,13 @@
 #include <utility>
 
 #include <fmt/format.h>
-// Makes zlib's input pointers const. NOLINTNEXTLINE(readability-identifier-naming): zlib's name
-#define ZLIB_CONST
-#include <zlib.h>
 
 #include "base/digest.hpp"
 #include "base/file_error.hpp"
 #include "os/file.hpp"
 #include "snapshot/bolt_file.hpp"
 #include "snapshot/files/decompress.hpp"
+#include "snapshot/files/gzip.hpp"
 #include "snapshot/files/zstd_writer.hpp"
 #include "snapshot/running_sha256.hpp"
 
@@ -23,8 +21,6 @@ namespace etcdmon::backup {
 
 namespace {
 
-constexpr int kGzipWindow = 15 + 16;  // 15: the largest window; 16: a gzip header
-constexpr int kGzipMemoryLevel = 8;   // zlib's default
 constexpr std::size_t kChunkSize = 256U << 10U;
 
 // Deletes its file unless finish() has succeeded.
@@ -58,68 +54,37 @@ class UnfinishedFile {
   os::File file_;
 };
 
-// Passes a mapped file through zlib, one chunk of output at a time.
-class GzipStream {
- public:
-  enum class Direction : std::uint8_t { kCompress, kDecompress };
-
-  GzipStream(Direction direction, std::string_view input)
-      : compresses_(direction == Direction::kCompress), input_(input), output_(kChunkSize, '\0') {
-    // Higher levels take several times as long, and save little more.
-    status_ = compresses_ ? deflateInit2(&stream_, Z_BEST_SPEED, Z_DEFLATED, kGzipWindow,
-                                         kGzipMemoryLevel, Z_DEFAULT_STRATEGY)
-                          : inflateInit2(&stream_, kGzipWindow);
-  }
-  GzipStream(const GzipStream&) = delete;
-  GzipStream& operator=(const GzipStream&) = delete;
-  ~GzipStream() { compresses_ ? deflateEnd(&stream_) : inflateEnd(&stream_); }
-
-  std::string_view next() {
-    const auto piece = input_.substr(0, kChunkSize);
-    stream_.next_in = reinterpret_cast<const Bytef*>(piece.data());
-    stream_.avail_in = static_cast<uInt>(piece.size());
-    stream_.next_out = reinterpret_cast<Bytef*>(output_.data());
-    stream_.avail_out = static_cast<uInt>(output_.size());
-    status_ = compresses_ ? deflate(&stream_, piece.size() == input_.size() ? Z_FINISH : Z_NO_FLUSH)
-                          : inflate(&stream_, Z_NO_FLUSH);
-    input_.remove_prefix(piece.size() - stream_.avail_in);
-    return std::string_view(output_).substr(0, output_.size() - stream_.avail_out);
-  }
-
-  bool has_more() const { return status_ == Z_OK; }
-  bool is_complete() const { return status_ == Z_STREAM_END && input_.empty(); }
-  bool lacks_memory() const { return status_ == Z_MEM_ERROR; }
-  std::string fault() const {
-    if (status_ == Z_BUF_ERROR) return "it is truncated";
-    if (status_ == Z_STREAM_END) return "it has trailing data";
-    return stream_.msg != nullptr ? stream_.msg : zError(status_);
-  }
-
- private:
-  bool compresses_;
-  std::string_view input_;
-  std::string output_;
-  z_stream stream_{};
-  int status_ = Z_OK;
-};
-
 // Returns the next chunk of output, which is valid until the next call. nullopt: the end.
 using NextChunk = std::function<Result<std::optional<std::string_view>>()>;
 using ChunkResult = NextChunk::result_type;
 
-NextChunk gzip_chunks(GzipStream::Direction direction, std::string_view input) {
-  return [stream = std::make_shared<GzipStream>(direction, input)]() -> ChunkResult {
-    if (stream->has_more()) return std::optional(stream->next());
-    if (stream->is_complete()) return std::optional<std::string_view>();
-    if (stream->lacks_memory())
-      return Error{ErrorCode::kResourceExhausted, "gzip: out of memory", Cause::kLocal};
-    return Error{ErrorCode::kDataLoss, stream->fault(), Cause::kLocal};
+NextChunk deflated_chunks(std::string_view input) {
+  return [deflater = std::make_shared<snapshot::Deflater>(), input, output = std::string(),
+          has_ended = false]() mutable -> ChunkResult {
+    if (has_ended) return std::optional<std::string_view>();
+    const auto piece = input.substr(0, kChunkSize);
+    input.remove_prefix(piece.size());
+    has_ended = input.empty();
+    output.clear();
+    has_ended ? deflater->finish(piece, output) : deflater->add(piece, output);
+    return std::optional<std::string_view>(output);
+  };
+}
+
+NextChunk inflated_chunks(std::string_view input) {
+  return [inflater = std::make_shared<snapshot::Inflater>(), input,
+          output = std::string(kChunkSize, '\0')]() mutable -> ChunkResult {
+    if (const auto size = inflater->read(input, output); size > 0)
+      return std::optional(std::string_view(output.data(), size));
+    if (inflater->has_ended() && input.empty()) return std::optional<std::string_view>();
+    std::string fault(inflater->damage());
+    if (fault.empty()) fault = inflater->has_ended() ? "it has trailing data" : "it is truncated";
+    return Error{ErrorCode::kDataLoss, std::move(fault), Cause::kLocal};
   };
 }
 
 Result<NextChunk> compressed_chunks(CompressionFormat format, std::string_view input) {
-  if (format == CompressionFormat::kGzip)
-    return gzip_chunks(GzipStream::Direction::kCompress, input);
+  if (format == CompressionFormat::kGzip) return deflated_chunks(input);
   ETCDMON_TRY(auto writer, snapshot::ZstdWriter::create());
   return NextChunk(
       [writer, input, output = std::string(), has_ended = false]() mutable -> ChunkResult {
@@ -133,8 +98,7 @@ Result<NextChunk> compressed_chunks(CompressionFormat format, std::string_view i
 }
 
 Result<NextChunk> decompressed_chunks(CompressionFormat format, std::string_view input) {
-  if (format == CompressionFormat::kGzip)
-    return gzip_chunks(GzipStream::Direction::kDecompress, input);
+  if (format == CompressionFormat::kGzip) return inflated_chunks(input);
   const auto read_input = [input](char* into, std::size_t size) mutable -> Result<std::size_t> {
     const auto copied = input.copy(into, size);
     input.remove_prefix(copied);

@@ -8,14 +8,12 @@
 #include <utility>
 
 #include <fmt/format.h>
-// Makes zlib's input pointers const. NOLINTNEXTLINE(readability-identifier-naming): zlib's name
-#define ZLIB_CONST
-#include <zlib.h>
 
 #include "base/assert.hpp"
 #include "base/digest.hpp"
 #include "base/units.hpp"
 #include "snapshot/detail/varint.hpp"
+#include "snapshot/files/gzip.hpp"
 #include "snapshot/running_sha256.hpp"
 
 namespace etcdmon::snapshot {
@@ -26,7 +24,6 @@ using std::chrono::microseconds;
 
 constexpr std::string_view kSegmentMagic = "etcd-monitor changes\n";
 constexpr std::size_t kSegmentSum = 32;
-constexpr int kSegmentWindow = 15 + 16;  // 15: the largest window; 16: a gzip header
 constexpr std::size_t kSegmentChunk = 64U << 10U;
 constexpr std::int64_t kLatestMicrosecond = std::numeric_limits<std::int64_t>::max() / 1000;
 constexpr std::int64_t kLastRevision = std::numeric_limits<std::int64_t>::max() - 1;
@@ -141,39 +138,23 @@ Error full_segment(std::string_view what) {
           Cause::kLocal};
 }
 
-class SegmentInflater {
- public:
-  explicit SegmentInflater(std::string_view file) {
-    status_ = inflateInit2(&stream_, kSegmentWindow);
-    stream_.next_in = reinterpret_cast<const Bytef*>(file.data());
-    stream_.avail_in = static_cast<uInt>(file.size());
+// Appends to `content` until it has `size` bytes. Memory is touched only as content arrives.
+void fill_content(Inflater& inflater, std::string_view& input, std::string& content,
+                  std::size_t size) {
+  for (bool has_more = true; has_more && content.size() < size;) {
+    const auto before = content.size();
+    content.resize(std::min(size, before + 4 * kSegmentChunk));
+    const auto filled = before + inflater.read(input, std::span(content).subspan(before));
+    has_more = filled == content.size();
+    content.resize(filled);
   }
-  SegmentInflater(const SegmentInflater&) = delete;
-  SegmentInflater& operator=(const SegmentInflater&) = delete;
-  ~SegmentInflater() { inflateEnd(&stream_); }
+}
 
-  // Appends to `content` until it has `size` bytes. Memory is touched only as content arrives.
-  void fill(std::string& content, std::size_t size) {
-    while (status_ == Z_OK && content.size() < size) {
-      const auto before = content.size();
-      content.resize(std::min(size, before + 4 * kSegmentChunk));
-      stream_.next_out = reinterpret_cast<Bytef*>(content.data() + before);
-      stream_.avail_out = static_cast<uInt>(content.size() - before);
-      status_ = inflate(&stream_, Z_NO_FLUSH);
-      content.resize(content.size() - stream_.avail_out);
-    }
-  }
-  bool is_complete() const { return status_ == Z_STREAM_END && stream_.avail_in == 0; }
-  bool has_failed() const { return status_ != Z_OK && status_ != Z_STREAM_END; }
-  std::string fault() const {
-    if (status_ == Z_STREAM_END) return "it has trailing data";
-    return status_ == Z_DATA_ERROR ? fmt::format("gzip: {}", stream_.msg) : "it is truncated";
-  }
-
- private:
-  z_stream stream_{};
-  int status_ = Z_OK;
-};
+Error damaged_gzip(const Inflater& inflater) {
+  if (inflater.has_ended()) return damaged_segment("it has trailing data");
+  return damaged_segment(inflater.damage().empty() ? "it is truncated"
+                                                   : fmt::format("gzip: {}", inflater.damage()));
+}
 
 // Returns the size of the magic line and the version.
 Result<std::size_t> check_segment_version(std::string_view content) {
@@ -194,34 +175,27 @@ Result<std::string> inflate_segment(std::string_view file, std::size_t limit) {
                                        format_bytes(Bytes{limit})));
   };
   if (file.size() > 2 * kMaxSegmentBytes) return too_large();
-  SegmentInflater inflater(file);
+  Inflater inflater;
+  auto input = file;
   std::string content;
-  inflater.fill(content, kSegmentMagic.size() + 10);
-  if (inflater.has_failed()) return damaged_segment(inflater.fault());
+  constexpr auto kBeginning = kSegmentMagic.size() + 10;
+  fill_content(inflater, input, content, kBeginning);
+  if (!inflater.damage().empty() || (content.size() < kBeginning && !inflater.has_ended()))
+    return damaged_gzip(inflater);
   if (const auto known = check_segment_version(content); !known) return known.error();
   // A gzip file ends with the size of its content. That is not trusted, but nothing more is read.
   std::uint32_t size = 0;
   std::memcpy(&size, file.data() + file.size() - sizeof(size), sizeof(size));
   if (size > limit) return too_large();
   content.reserve(size + std::size_t{1});
-  inflater.fill(content, size + std::size_t{1});
-  if (!inflater.is_complete()) return damaged_segment(inflater.fault());
+  fill_content(inflater, input, content, size + std::size_t{1});
+  if (!inflater.has_ended() || !input.empty()) return damaged_gzip(inflater);
   return content;
 }
 
 }  // namespace
 
 struct SegmentWriter::State {
-  State() {
-    // Higher levels take several times as long, and save little more.
-    const int status =
-        deflateInit2(&stream, Z_BEST_SPEED, Z_DEFLATED, kSegmentWindow, 8, Z_DEFAULT_STRATEGY);
-    ETCDMON_ASSERT(status == Z_OK);
-  }
-  State(const State&) = delete;
-  State& operator=(const State&) = delete;
-  ~State() { deflateEnd(&stream); }
-
   bool has_room(std::size_t bytes) const {
     return items < kMaxSegmentItems && size + bytes + kSegmentSum <= kMaxSegmentBytes;
   }
@@ -231,24 +205,11 @@ struct SegmentWriter::State {
     pending += bytes;
     if (pending.size() < kSegmentChunk) return;
     sum.add(pending);
-    compress(Z_NO_FLUSH);
-  }
-
-  void compress(int flush) {
-    stream.next_in = reinterpret_cast<const Bytef*>(pending.data());
-    stream.avail_in = static_cast<uInt>(pending.size());
-    do {
-      const auto before = file.size();
-      file.resize(before + kSegmentChunk);
-      stream.next_out = reinterpret_cast<Bytef*>(file.data() + before);
-      stream.avail_out = kSegmentChunk;
-      deflate(&stream, flush);
-      file.resize(file.size() - stream.avail_out);
-    } while (stream.avail_out == 0);
+    deflater.add(pending, file);
     pending.clear();
   }
 
-  z_stream stream{};
+  Deflater deflater;
   RunningSha256 sum;
   std::string pending;  ///< not compressed yet
   std::string file;
@@ -329,7 +290,7 @@ std::string SegmentWriter::finish() && {
   ETCDMON_ASSERT(has_revisions());
   state_->sum.add(state_->pending);
   state_->pending += bytes_of(state_->sum.take());
-  state_->compress(Z_FINISH);
+  state_->deflater.finish(state_->pending, state_->file);
   return std::move(state_->file);
 }
 

@@ -13,7 +13,7 @@ set(ETCDMON_TOGETHER ON)
 etcdmon_module(cli COLD
   GENERATED ${CMAKE_CURRENT_BINARY_DIR}/shipped_texts.cpp
   EXCEPT "^main\\.cpp$"
-  LIBS etcdmon_app etcdmon_startup etcdmon_top etcdmon_openapi etcdmon_ctl etcdmon_membership etcdmon_launcher etcdmon_wire nlohmann_json::nlohmann_json ZLIB::ZLIB)
+  LIBS etcdmon_app etcdmon_startup etcdmon_top etcdmon_openapi etcdmon_ctl etcdmon_membership etcdmon_launcher etcdmon_wire nlohmann_json::nlohmann_json)
 
 add_executable(etcd-monitor main.cpp)
 target_link_libraries(etcd-monitor PRIVATE etcdmon_cli)

@@ -20,8 +20,8 @@ target_compile_options(etcdmon_remote_write PRIVATE -w)
 set(ETCDMON_TOGETHER ON)
 etcdmon_module(api FUZZED
   GENERATED ${CMAKE_CURRENT_BINARY_DIR}/openapi_text.cpp ${ETCDMON_DASHBOARD_SOURCE} ${ETCDMON_MANUAL_SOURCE}
-  LIBS nlohmann_json::nlohmann_json ZLIB::ZLIB Snappy::snappy etcdmon_wire etcdmon_remote_write
-  TEST_LIBS OpenSSL::Crypto)
+  LIBS nlohmann_json::nlohmann_json Snappy::snappy etcdmon_wire etcdmon_remote_write
+  TEST_LIBS OpenSSL::Crypto ZLIB::ZLIB)
 if(ETCDMON_TESTS)
   target_sources(api_test PRIVATE ${PROJECT_SOURCE_DIR}/tests/fuzz/api_query_fuzz.cpp)
 endif()

@@ -2,19 +2,18 @@
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
 #include <memory>
 #include <optional>
 #include <system_error>
 #include <utility>
 
 #include <fmt/format.h>
-#include <zlib.h>
 
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
 #include "os/file.hpp"
 #include "snapshot/files/decompress.hpp"
+#include "snapshot/files/gzip.hpp"
 #include "snapshot/files/libarchive.hpp"
 
 namespace etcdmon::snapshot {
@@ -26,6 +25,8 @@ using namespace std::string_view_literals;
 // Holds both meta pages of a database with the largest page size.
 constexpr std::size_t kPieceSize = 128U << 10U;
 
+constexpr std::string_view kGzipMagic = "\x1f\x8b";
+
 enum class Packing : std::uint8_t { kGzip, kZstdOrXz, kZip, kTar, kUnsupported, kEncrypted };
 
 struct Format {
@@ -35,7 +36,7 @@ struct Format {
   std::size_t offset = 0;
 };
 constexpr std::array kFormats{
-    Format{Packing::kGzip, "gzip", "\x1f\x8b"},
+    Format{Packing::kGzip, "gzip", kGzipMagic},
     Format{Packing::kZstdOrXz, "zstd", "\x28\xb5\x2f\xfd"},
     Format{Packing::kZstdOrXz, "zstd", "\x50\x2a\x4d\x18"},  // a skippable frame, as pzstd writes
     Format{Packing::kZstdOrXz, "xz", "\xfd\x37zXZ"},
@@ -79,7 +80,7 @@ Error no_database(std::string_view name, std::string_view bytes) {
           bytes.empty() ? "the file is empty" : "not a bbolt file, so not an etcd database"};
 }
 
-Error read_failure(std::error_code error = {errno, std::generic_category()}) {
+Error read_failure(std::error_code error) {
   return {ErrorCode::kUnavailable, error.message()};
 }
 
@@ -144,19 +145,25 @@ ReadBytes file_reader(const os::File& source) {
 }
 
 // libarchive does not verify gzip's CRC, which is the only checksum of a member's database.
-Result<ReadBytes> gzip_reader(int descriptor) {
-  auto copy = os::File::duplicate(descriptor);
-  if (!copy) return read_failure(copy.error());
-  const std::shared_ptr<gzFile_s> file(gzdopen(copy->release(), "rb"), &gzclose_r);
-  if (!file) return read_failure();
-  return ReadBytes([file](char* into, std::size_t size) -> Result<std::size_t> {
-    const int got = gzread(file.get(), into, static_cast<unsigned>(size));
-    int status = Z_OK;
-    gzerror(file.get(), &status);
-    if (status == Z_OK) return static_cast<std::size_t>(got);
-    if (status == Z_ERRNO || status == Z_MEM_ERROR) return read_failure();
-    return unpack_failure(status == Z_BUF_ERROR ? nullptr : "invalid gzip data or CRC");
-  });
+// Like gzip, it reads appended members, and ignores other data at the end.
+ReadBytes gzip_reader(Pieces& file) {
+  return [&file, inflater = std::make_shared<Inflater>(), input = std::string_view()](
+             char* into, std::size_t size) mutable -> Result<std::size_t> {
+    while (true) {
+      const auto got = inflater->read(input, {into, size});
+      if (!inflater->damage().empty()) return unpack_failure("invalid gzip data or CRC");
+      if (got > 0) return got;
+      if (input.empty()) {
+        ETCDMON_TRY(input, file.next());
+      }
+      if (!inflater->has_ended()) {
+        if (input.empty()) return unpack_failure(nullptr);
+        continue;
+      }
+      if (input.empty() || !kGzipMagic.starts_with(input.substr(0, kGzipMagic.size()))) return got;
+      inflater->begin_next_member();
+    }
+  };
 }
 
 // RKE, for example, adds its state file to the snapshot.
@@ -248,18 +255,17 @@ bool begins_like_database(std::string_view bytes) {
 Result<void> extract_database(const os::File& source, std::string_view name,
                               const UnpackOptions& options, const DatabaseSink& sink) {
   if (const auto error = source.rewind()) return read_failure(error);
-  const int descriptor = source.descriptor();
   Pieces file(file_reader(source));
   ETCDMON_TRY(const auto begin, file.peek());
   const auto* const format = format_of(begin);
   const auto is = [format](Packing packing) {
     return format != nullptr && format->packing == packing;
   };
-  if (is(Packing::kZip)) return extract_from_zip(descriptor, options, sink);
+  if (is(Packing::kZip)) return extract_from_zip(source.descriptor(), options, sink);
   if (!is(Packing::kGzip) && !is(Packing::kZstdOrXz))
     return extract_from_stream(file, name, options, sink);
 
-  ETCDMON_TRY(auto read, is(Packing::kGzip) ? gzip_reader(descriptor)
+  ETCDMON_TRY(auto read, is(Packing::kGzip) ? Result<ReadBytes>(gzip_reader(file))
                                             : zstd_or_xz_reader(file_reader(source)));
   Pieces unpacked(limited(std::move(read), options));
   auto done = extract_from_stream(unpacked, name.substr(0, name.rfind('.')), options, sink);

@@ -3,13 +3,9 @@
 #include <algorithm>
 #include <array>
 #include <memory>
-#include <new>
 #include <utility>
 
-// Makes zlib's input pointers const. NOLINTNEXTLINE(readability-identifier-naming): zlib's name
-#define ZLIB_CONST
 #include <fmt/format.h>
-#include <zlib.h>
 
 #include "async/interruptible.hpp"
 #include "async/subprocess.hpp"
@@ -17,6 +13,7 @@
 #include "os/file.hpp"
 #include "os/terminal.hpp"
 #include "snapshot/files/decompress.hpp"
+#include "snapshot/files/gzip.hpp"
 
 namespace etcdmon::cli {
 
@@ -32,41 +29,25 @@ Error unreadable(const std::string& path, string_view reason) {
 }
 
 /// Decompresses gzip files, also several in one, as log rotation appends them.
-class Inflater {
+class GzippedLog {
  public:
-  Inflater() {
-    constexpr int kGzipWindow = 15 + 16;  // 15: largest window; 16: gzip header
-    if (::inflateInit2(&stream_, kGzipWindow) != Z_OK) throw std::bad_alloc();
-  }
-  ~Inflater() { ::inflateEnd(&stream_); }
-  Inflater(const Inflater&) = delete;
-  Inflater& operator=(const Inflater&) = delete;
-
   /// False: the data is damaged.
   bool add(string_view bytes, const OnBytes& on_bytes) {
-    stream_.next_in = reinterpret_cast<const Bytef*>(bytes.data());
-    stream_.avail_in = static_cast<uInt>(bytes.size());
-    do {
-      if (complete_) {
-        ::inflateReset(&stream_);
-        complete_ = false;
-      }
-      stream_.next_out = reinterpret_cast<Bytef*>(out_.data());
-      stream_.avail_out = static_cast<uInt>(out_.size());
-      const int result = ::inflate(&stream_, Z_NO_FLUSH);
-      on_bytes(string_view(out_.data(), out_.size() - stream_.avail_out));
-      complete_ = result == Z_STREAM_END;
-      if (result != Z_OK && result != Z_BUF_ERROR && !complete_) return false;
-    } while (stream_.avail_in > 0 || stream_.avail_out == 0);
+    for (bool is_full = false; !bytes.empty() || is_full;) {
+      if (inflater_.has_ended() && !bytes.empty()) inflater_.begin_next_member();
+      const auto size = inflater_.read(bytes, out_);
+      on_bytes(string_view(out_.data(), size));
+      if (!inflater_.damage().empty()) return false;
+      is_full = size == out_.size();
+    }
     return true;
   }
 
-  bool complete() const { return complete_; }
+  bool complete() const { return inflater_.has_ended(); }
 
  private:
-  z_stream stream_{};
+  snapshot::Inflater inflater_;
   std::string out_ = std::string(kPiece, '\0');
-  bool complete_ = false;
 };
 
 struct FileFormat {
@@ -143,7 +124,7 @@ class LogFile {
       bytes.remove_prefix(std::min(bytes.size(), bytes.find_first_not_of('\0')));
       if (bytes.empty()) return {};
       begun_ = true;
-      if (bytes.starts_with("\x1F\x8B")) inflater_ = std::make_unique<Inflater>();
+      if (bytes.starts_with("\x1F\x8B")) inflater_ = std::make_unique<GzippedLog>();
       const auto reason = inflater_ ? std::string() : why_no_text(bytes.substr(0, 4096), path_);
       if (!reason.empty()) return failure(reason);
     }
@@ -174,7 +155,7 @@ class LogFile {
  private:
   const std::string& path_;
   const OnBytes& on_bytes_;
-  std::unique_ptr<Inflater> inflater_;
+  std::unique_ptr<GzippedLog> inflater_;
   bool begun_ = false;
 };
 

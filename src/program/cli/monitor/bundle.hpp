@@ -4,14 +4,15 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <system_error>
 
 #include <nlohmann/json.hpp>
 
 #include "base/clock.hpp"
 #include "base/result.hpp"
 #include "config/node.hpp"
-
-struct gzFile_s;  // NOLINT(readability-identifier-naming): zlib's name
+#include "os/file.hpp"
+#include "snapshot/files/gzip.hpp"
 
 namespace etcdmon::cli {
 
@@ -31,12 +32,13 @@ class TarArchive {
   Result<void> finish();
 
  private:
-  void write(std::string_view bytes);
+  void write(std::string_view bytes, bool is_last = false);
 
   std::string path_;
   WallTime time_;
-  gzFile_s* file_ = nullptr;
-  int error_ = 0;  ///< errno of the first write that failed
+  os::File file_;
+  snapshot::Deflater deflater_;
+  std::error_code error_;  ///< of the first write that failed
 };
 
 /// Replaces a text that may contain a secret, a key or a value.

@@ -1,16 +1,10 @@
 // A tar archive (POSIX ustar) of regular files, compressed with gzip.
-#include <cerrno>
-#include <cstring>
+#include <cstdio>
 #include <numeric>
+#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
-// Another source of this folder needs const input pointers.
-// NOLINTNEXTLINE(readability-identifier-naming): zlib's name
-#define ZLIB_CONST
-#include <cstdio>
-
-#include <zlib.h>
 
 #include "cli/monitor/bundle.hpp"
 #include "os/file.hpp"
@@ -44,9 +38,9 @@ std::string tar_header(std::string_view name, std::size_t size, WallTime time) {
   return header;
 }
 
-Error archive_error(const std::string& path, int number) {
-  return {number == EEXIST ? ErrorCode::kAlreadyExists : ErrorCode::kUnavailable,
-          fmt::format("cannot write {}: {}", path, std::strerror(number)), Cause::kLocal};
+Error archive_error(const std::string& path, std::error_code error) {
+  return {error == std::errc::file_exists ? ErrorCode::kAlreadyExists : ErrorCode::kUnavailable,
+          fmt::format("cannot write {}: {}", path, error.message()), Cause::kLocal};
 }
 
 }  // namespace
@@ -54,16 +48,15 @@ Error archive_error(const std::string& path, int number) {
 TarArchive::TarArchive(std::string path, WallTime time) : path_(std::move(path)), time_(time) {}
 
 TarArchive::~TarArchive() {
-  if (file_ == nullptr) return;
-  ::gzclose(file_);
+  if (!file_.is_open()) return;
+  std::ignore = file_.close();
   std::remove(path_.c_str());
 }
 
 Result<void> TarArchive::create() {
   auto file = os::File::create_private(path_, os::File::IfExists::kFail);
-  if (!file) return archive_error(path_, file.error().default_error_condition().value());
-  file_ = ::gzdopen(file->release(), "wb");
-  if (file_ == nullptr) throw std::bad_alloc();
+  if (!file) return archive_error(path_, file.error());
+  file_ = *std::move(file);
   return {};
 }
 
@@ -73,16 +66,17 @@ void TarArchive::add(std::string_view name, std::string_view content) {
   write(std::string((kTarBlock - content.size() % kTarBlock) % kTarBlock, '\0'));
 }
 
-void TarArchive::write(std::string_view bytes) {
-  if (error_ == 0 && ::gzfwrite(bytes.data(), 1, bytes.size(), file_) != bytes.size())
-    error_ = errno == 0 ? EIO : errno;
+void TarArchive::write(std::string_view bytes, bool is_last) {
+  if (error_) return;
+  std::string compressed;
+  is_last ? deflater_.finish(bytes, compressed) : deflater_.add(bytes, compressed);
+  error_ = file_.write(compressed);
 }
 
 Result<void> TarArchive::finish() {
-  write(std::string(2 * kTarBlock, '\0'));
-  if (::gzclose(std::exchange(file_, nullptr)) != Z_OK && error_ == 0)
-    error_ = errno == 0 ? EIO : errno;
-  if (error_ == 0) return {};
+  write(std::string(2 * kTarBlock, '\0'), true);
+  if (const auto error = file_.close(); !error_) error_ = error;
+  if (!error_) return {};
   std::remove(path_.c_str());
   return archive_error(path_, error_);
 }

@@ -9,6 +9,7 @@
 #include "api/http/parameters.hpp"
 #include "api/http/public_url.hpp"
 #include "distribution/distribution.hpp"
+#include "snapshot/files/gzip.hpp"
 
 namespace etcdmon::api {
 
@@ -49,12 +50,12 @@ net::Response file_response(const net::Request& request, const DashboardFile& fi
   if (known && matches_etag(*known, file.etag)) {
     response.status = 304;
   } else if (is_page) {
-    response.body = with_relative_assets(request, gunzip(file.gzip));
+    response.body = with_relative_assets(request, snapshot::gunzip(file.gzip));
   } else if (takes_gzip(request)) {
     response.headers.push_back({"Content-Encoding", "gzip"});
     response.body = file.gzip;
   } else {
-    response.body = gunzip(file.gzip);
+    response.body = snapshot::gunzip(file.gzip);
   }
   return response;
 }

@@ -1,57 +1,18 @@
 #include "api/http/gzip.hpp"
 
 #include <algorithm>
-#include <new>
 #include <utility>
-
-// Makes zlib's input pointers const. NOLINTNEXTLINE(readability-identifier-naming): zlib's name
-#define ZLIB_CONST
-#include <zlib.h>
 
 #include "api/http/time_slice.hpp"
 #include "base/trim.hpp"
 #include "net/body_stream.hpp"
+#include "snapshot/files/gzip.hpp"
 
 namespace etcdmon::api {
 
 namespace {
 
-// Saves three quarters of what the best level saves, in a fifth of the time.
-constexpr int kLevel = 1;
-constexpr int kGzipWindow = 15 + 16;  // 15: largest window; 16: gzip header
-constexpr int kMemory = 8;
 constexpr std::size_t kChunk = 32U << 10U;
-
-class Deflater {
- public:
-  Deflater() {
-    if (::deflateInit2(&stream_, kLevel, Z_DEFLATED, kGzipWindow, kMemory, Z_DEFAULT_STRATEGY) !=
-        Z_OK) {
-      throw std::bad_alloc();
-    }
-  }
-  ~Deflater() { ::deflateEnd(&stream_); }
-  Deflater(const Deflater&) = delete;
-  Deflater& operator=(const Deflater&) = delete;
-
-  void add(std::string_view chunk, bool last, std::string& out) {
-    stream_.next_in = reinterpret_cast<const Bytef*>(chunk.data());
-    stream_.avail_in = static_cast<uInt>(chunk.size());
-    bool full = true;  // the output buffer: there may be more
-    while (full) {
-      const auto before = out.size();
-      out.resize(before + kChunk);
-      stream_.next_out = reinterpret_cast<Bytef*>(out.data() + before);
-      stream_.avail_out = kChunk;
-      ::deflate(&stream_, last ? Z_FINISH : Z_NO_FLUSH);
-      full = stream_.avail_out == 0;
-      out.resize(out.size() - stream_.avail_out);
-    }
-  }
-
- private:
-  z_stream stream_{};
-};
 
 class DeflatedStream final : public net::BodyStream {
  public:
@@ -62,7 +23,7 @@ class DeflatedStream final : public net::BodyStream {
     while (plain_ && out.empty()) {
       const auto piece = plain_->next();
       if (!piece) return std::nullopt;
-      deflater_.add(*piece, piece->empty(), out);
+      piece->empty() ? deflater_.finish({}, out) : deflater_.add(*piece, out);
       if (piece->empty()) plain_.reset();
     }
     return out;
@@ -70,22 +31,20 @@ class DeflatedStream final : public net::BodyStream {
 
  private:
   std::shared_ptr<net::BodyStream> plain_;  ///< null: it has ended
-  Deflater deflater_;
+  snapshot::Deflater deflater_;
 };
 
 Task<std::string> deflated(std::string_view text) {
-  Deflater deflater;
+  snapshot::Deflater deflater;
   std::string out;
   TimeSlice slice;
-  while (true) {
-    const auto chunk = text.substr(0, kChunk);
-    text.remove_prefix(chunk.size());
-    deflater.add(chunk, text.empty(), out);
-    if (text.empty()) break;
+  for (; text.size() > kChunk; text.remove_prefix(kChunk)) {
+    deflater.add(text.substr(0, kChunk), out);
     if (!slice.is_over()) continue;
     co_await async::yield();
     slice = {};
   }
+  deflater.finish(text, out);
   co_return out;
 }
 
@@ -114,30 +73,11 @@ bool takes_gzip(const net::Request& request) {
   return false;
 }
 
-std::string gunzip(std::string_view data) {
-  z_stream stream{};
-  if (::inflateInit2(&stream, kGzipWindow) != Z_OK) throw std::bad_alloc();
-  stream.next_in = reinterpret_cast<const Bytef*>(data.data());
-  stream.avail_in = static_cast<uInt>(data.size());
-  std::string out;
-  int status = Z_OK;
-  while (status == Z_OK) {
-    const auto before = out.size();
-    out.resize(before + kChunk);
-    stream.next_out = reinterpret_cast<Bytef*>(out.data() + before);
-    stream.avail_out = kChunk;
-    status = ::inflate(&stream, Z_NO_FLUSH);
-    out.resize(out.size() - stream.avail_out);
-  }
-  ::inflateEnd(&stream);
-  return out;
-}
-
 net::Response uncompressed(net::Response response) {
   const auto removed = std::erase_if(response.headers, [](const net::HttpField& field) {
     return field.name == "Content-Encoding" && field.value == "gzip";
   });
-  if (removed > 0) response.body = gunzip(response.body);
+  if (removed > 0) response.body = snapshot::gunzip(response.body);
   return response;
 }
 

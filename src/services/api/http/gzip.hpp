@@ -4,7 +4,6 @@
 #include <cstddef>
 #include <memory>
 #include <string>
-#include <string_view>
 #include <unordered_map>
 #include <utility>
 
@@ -49,8 +48,6 @@ class SharedText {
 /// The request accepts gzip.
 bool takes_gzip(const net::Request& request);
 
-/// The content of complete gzip data.
-std::string gunzip(std::string_view data);
 /// For a client that does not accept gzip.
 net::Response uncompressed(net::Response response);
 

@@ -8,6 +8,7 @@
 #include "api/http/gzip.hpp"
 #include "api/testing/views.hpp"
 #include "net/testing/loop.hpp"
+#include "snapshot/files/gzip.hpp"
 
 namespace etcdmon::api {
 namespace {
@@ -56,7 +57,7 @@ TEST(MetricsBody, IsCompressedWhileItIsSent) {
   Loop loop{1};
   Gzip gzip;
   const auto compressed = net::test::run(loop, gzip.compress(std::move(response)));
-  EXPECT_EQ(gunzip(read_whole(*compressed.stream)), read_whole(*body_of_clusters(130)));
+  EXPECT_EQ(snapshot::gunzip(read_whole(*compressed.stream)), read_whole(*body_of_clusters(130)));
 }
 
 TEST(MetricsReaders, AbandonTheOldestBeyondTheLimit) {
