@@ -1,14 +1,11 @@
 // `ctl history`: prints the versions of a key. bursts.cpp lists the changes of several keys.
 #include <algorithm>
-#include <chrono>
 #include <functional>
-#include <memory>
 #include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "async/timeout.hpp"
 #include "base/printable_text.hpp"
 #include "base/shell_word.hpp"
 #include "base/units.hpp"
@@ -21,7 +18,6 @@
 #include "ctl/output/time_fields.hpp"
 #include "ctl/text/go_json_writer.hpp"
 #include "etcd/redact.hpp"
-#include "etcd/watch.hpp"
 #include "recovery/history/timeline_text.hpp"
 #include "recovery/undo/burst_text.hpp"
 #include "recovery/undo/kept_values.hpp"
@@ -29,7 +25,6 @@
 #include "recovery/undo/value_difference.hpp"
 #include "snapshot/kubernetes.hpp"
 #include "wire/rpc.pb.h"
-#include "wire/watch.pb.h"
 
 namespace etcdmon::ctl {
 
@@ -39,9 +34,6 @@ using NeedKind = recovery::Need::Kind;
 
 constexpr std::size_t kShownValueBytes = 60;
 constexpr std::size_t kShownFields = 5;
-// Before 3.4.25 and 3.5.8, etcd reports progress at once, even if past events are still to come. It
-// sends those every 100 ms.
-constexpr std::chrono::seconds kProgressInterval{1};
 
 std::string summary_of_value(const wire::KeyValue& kv) {
   const auto& value = kv.value();
@@ -225,67 +217,25 @@ Result<void> print_stored_history(const recovery::KeyHistory& history, const std
   return done;
 }
 
-// The versions before `end`.
-recovery::Need need_for_versions(const recovery::KeyTarget& target, const recovery::Period& period,
-                                 std::int64_t end = recovery::kAllRevisions.last) {
+recovery::Need need_for_versions(const recovery::KeyTarget& target,
+                                 const recovery::Period& period) {
   // If no key is known, the word may still turn out to be a prefix.
   return {.kind = NeedKind::kVersions,
           .keys = target.is_found ? etcd::KeyRange::one(target.word) : target.keys().range,
-          .revisions = {0, end},
-          .since = period.from};
+          .since = period.from,
+          .key = target.word};
 }
 
-Task<> keep_requesting_progress(std::weak_ptr<etcd::Watch> weak) {
-  for (;;) {
-    co_await async::sleep_for(kProgressInterval);
-    const auto watch = weak.lock();
-    if (!watch) co_return;
-    co_await watch->request_progress();
-  }
-}
-
-// A watch does not say when it has sent all past events. They are complete at the key's current
-// version; if the key does not exist, at a progress notification after its deletion.
-Task<Result<void>> print_past_events(CommandContext& context, etcd::Watch& watch,
-                                     const wire::RangeResponse& now, HistoryLines& lines) {
-  const bool exists = !now.kvs().empty();
-  while (!exists || lines.revision() < now.kvs(0).mod_revision()) {
-    const auto deadline =
-        std::max(context.deadline(), std::chrono::steady_clock::now() + 3 * kProgressInterval);
-    auto response = co_await async::with_deadline(watch.next(), deadline);
-    if (!response) {
-      co_return Error{ErrorCode::kDeadlineExceeded,
-                      "the history is incomplete: etcd did not send it within --command-timeout"};
-    }
-    if (!*response) co_return response->error();
-    auto& message = **response;
-    for (auto& event : *message.mutable_events())
-      lines.print(std::move(*event.mutable_kv()), event.type() == wire::Event::DELETE);
-    const bool is_progress = message.events().empty() && !message.created();
-    if (lines.revision() >= now.header().revision() || (is_progress && !exists && !lines.exists()))
-      break;
-  }
-  co_return Result<void>{};
-}
-
-// Prints the changes up to the compaction. `oldest`: the key at that revision.
-Result<void> print_compacted_history(recovery::HistoryReader& reader,
-                                     const recovery::KeyTarget& target,
-                                     const wire::RangeResponse& oldest, std::int64_t compacted,
-                                     HistoryLines& lines) {
-  const auto end = oldest.kvs().empty() ? compacted + 1 : oldest.kvs(0).mod_revision();
-  auto need = need_for_versions(target, lines.period(), end);
-  need.compact_revision = compacted;
-  ETCDMON_TRY(const auto history, reader.read_files(need));
-  auto done = print_stored_history(*history, target.word, end, true, lines);
-  if (lines.exists() && oldest.kvs().empty()) {
+// They follow the stored ones.
+void print_live_versions(const recovery::LiveVersions& live, HistoryLines& lines) {
+  if (lines.exists() && !live.oldest) {
     lines.set_deleted();
     Terminal::note(fmt::format("The key was deleted at an unknown revision between {} and {}.",
-                               lines.revision(), compacted));
+                               lines.revision(), live.compact_revision));
   }
-  lines.set_source({.compact_revision = compacted});
-  if (done && !oldest.kvs().empty()) lines.print(oldest.kvs(0), false);
-  return done;
+  lines.set_source({.compact_revision = live.compact_revision});
+  if (live.oldest) lines.print(*live.oldest, false);
+  for (const auto& change : live.changes) lines.print(change, change.version() == 0);
 }
 
 // What the timelines from before a restore have.
@@ -300,53 +250,25 @@ struct EarlierVersions {
 using PrintEarlier = std::function<Result<void>()>;
 
 // Returns the compacted revision. Calls `print_earlier` once the reader knows the cluster.
-Task<Result<std::int64_t>> print_live_history(CommandContext& context,
-                                              recovery::HistoryReader& reader,
-                                              const recovery::KeyTarget& target,
-                                              HistoryLines& lines,
-                                              const PrintEarlier& print_earlier) {
-  etcd::Kv kv(context.cluster());
-  etcd::GetOptions options{.range = etcd::KeyRange::one(target.word)};
-  const auto now = co_await kv.get(options, context.deadline());
-  if (!now) co_return now.error();
-  recovery::Need coverage{.kind = NeedKind::kCoverage, .keys = options.range};
-  const auto listed = co_await reader.read(std::move(coverage));
-  if (!listed) co_return listed.error();
-  if (const auto earlier = print_earlier(); !earlier) co_return earlier.error();
-  std::int64_t compacted = 0;
-  // Only a watch reveals the compacted revision: it is cancelled if it begins before that.
-  for (std::int64_t start = 1; start <= now->header().revision(); start = compacted + 1) {
-    const auto watch = std::make_shared<etcd::Watch>(
-        context.cluster(), etcd::WatchOptions{.range = options.range, .start_revision = start});
-    context.side_tasks().spawn("history progress", keep_requesting_progress(watch));
-    const auto done = co_await print_past_events(context, *watch, *now, lines);
-    if (done) break;
-    if (watch->compact_revision() < start || lines.revision() != 0) co_return done.error();
-    options.revision = compacted = watch->compact_revision();
-    const auto oldest = co_await kv.get(options, context.deadline());
-    if (!oldest) co_return oldest.error();
-    const auto saved = print_compacted_history(reader, target, *oldest, compacted, lines);
-    if (!saved) co_return saved.error();
-  }
-  co_return compacted;
-}
-
-// With a file in the request, the reader has its history already.
-Task<Result<std::int64_t>> print_key_history(CommandContext& context, const Request& request,
-                                             recovery::HistoryReader& reader,
+Task<Result<std::int64_t>> print_key_history(recovery::HistoryReader& reader,
                                              const recovery::KeyTarget& target, HistoryLines& lines,
                                              const PrintEarlier& print_earlier) {
-  const auto& key = target.word;
-  if (!request.file)
-    co_return co_await print_live_history(context, reader, target, lines, print_earlier);
+  recovery::Need need{.kind = NeedKind::kCoverage, .keys = etcd::KeyRange::one(target.word)};
+  const auto listed = co_await reader.read(need);
+  if (!listed) co_return listed.error();
   if (const auto earlier = print_earlier(); !earlier) co_return earlier.error();
-  const bool is_stored = reader.is_cluster_down();
-  const auto history = reader.read_files(need_for_versions(target, lines.period()));
+  need = need_for_versions(target, lines.period());
+  const auto history = co_await reader.read(need);
   if (!history) co_return history.error();
-  const auto done =
-      print_stored_history(**history, key, recovery::kAllRevisions.last, is_stored, lines);
+  const auto* const live = reader.live_versions();
+  const auto end = live != nullptr ? live->first_revision() : recovery::kAllRevisions.last;
+  const auto& file = reader.options().file;
+  const auto done = print_stored_history(**history, target.word, end, file == nullptr, lines);
   if (!done) co_return done.error();
-  co_return is_stored ? 0 : request.file->log.compact_revision();
+  if (live == nullptr) co_return file ? file->log.compact_revision() : 0;
+  print_live_versions(*live, lines);
+  if (live->failure) co_return *live->failure;
+  co_return live->compact_revision;
 }
 
 Exit finish_history(const Request& request, const recovery::HistoryReader& reader,
@@ -432,8 +354,7 @@ Task<std::optional<Exit>> list_versions(CommandContext& context, const Request& 
     if (earlier.are_printed) lines.set_heading("In the present history:");
     return {};
   };
-  const auto compacted =
-      co_await print_key_history(context, request, reader, target, lines, print_earlier);
+  const auto compacted = co_await print_key_history(reader, target, lines, print_earlier);
   if (!printer.flush()) co_return output_closed();
   if (!compacted) co_return reading_failed(context, compacted.error());
   if (!lines.timed()) co_return reading_failed(context, lines.timed().error());

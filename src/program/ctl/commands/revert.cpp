@@ -572,6 +572,9 @@ Task<Exit> run_revert(CommandContext& context, const Request& request, Printer& 
   options.scope.needs_all_objects = true;
   recovery::HistoryReader reader(*request.monitor, context, std::move(options));
   recovery::Need present{.kind = recovery::Need::Kind::kPresent};
+  // A time also needs the changes around it, and --history has revisions of its own.
+  if (!request.flags.is_set("history") && !(period->to && period->to->time))
+    present.revisions.first = (period->from ? period->before() : *period->to).revision;
   const auto read = co_await reader.read(std::move(present));
   if (!read) co_return reading_failed(context, read.error());
   const auto states = co_await read_earlier_states(context, request, reader, *period);

@@ -273,6 +273,7 @@ Task<Result<std::int64_t>> PastKeys::find_quiet_revision(etcd::KeyRange range) {
 // Goes back from change to change. All keys of a list have existed unchanged since their newest
 // revision. Any other key in that time raises the count, so the counts reveal every deletion.
 Task<Result<void>> PastKeys::add_changes_of(etcd::KeyRange range) {
+  if (start() == revision_) co_return Result<void>{};
   const auto now = co_await count(range, revision_);
   if (!now) co_return now.error();
   const auto first = start();
@@ -317,6 +318,7 @@ Task<Result<void>> PastKeys::add_changes_of(etcd::KeyRange range) {
 
 // Each revision has an event, so the watch is complete without a progress notification.
 Task<Result<void>> PastKeys::add_all_changes() {
+  if (start() == revision_) co_return Result<void>{};
   // Without a compaction, the changes are the whole database.
   if ((start() == 1 && !options_.is_only_way) || revision_ - start() > etcd::kMaxWatchBacklog)
     co_return snapshot_costs_less();

@@ -44,6 +44,8 @@ class PastKeys {
   /// The changes after this revision are collected: oldest(), unless skip_until() was called.
   std::int64_t start() const { return std::max(oldest_, skipped_until_); }
   void skip_until(std::int64_t revision) { skipped_until_ = revision; }
+  /// Makes it both start() and revision(), so that there are no changes to collect.
+  void limit_to(std::int64_t revision) { skipped_until_ = revision_ = revision; }
   /// Whether counting keys at each revision after start() costs less than a snapshot.
   bool can_count(std::int64_t database_bytes) const;
 

@@ -1,6 +1,7 @@
 #include "recovery/history/cascades.hpp"
 
 #include <algorithm>
+#include <span>
 #include <tuple>
 
 #include <fmt/format.h>
@@ -21,6 +22,21 @@ std::string name_of_parent(const ObjectPath& path, std::string_view key) {
 bool is_default_object(const ObjectPath& path, std::string_view key) {
   return (path.prefix.ends_with("/serviceaccounts/") && key.ends_with("/default")) ||
          (path.prefix.ends_with("/configmaps/") && key.ends_with("/kube-root-ca.crt"));
+}
+
+// Encryption does not hide the size of a value. Whether the second of these versions of a namespace
+// has grown as by its deletionTimestamp, and a later one as by its controller's conditions.
+bool has_size_of_mark(std::span<const snapshot::KeyEntry> versions) {
+  // The timestamp and the phase add 15 bytes, and a cipher may round to blocks of 16.
+  constexpr std::ptrdiff_t kMostForMark = 32;
+  // There are five, and each has a message.
+  constexpr std::ptrdiff_t kLeastForConditions = 500;
+  const auto size = std::ssize(versions[1].value);
+  const auto growth = size - std::ssize(versions[0].value);
+  return growth >= 0 && growth <= kMostForMark &&
+         std::ranges::any_of(versions.subspan(2), [size](const snapshot::KeyEntry& later) {
+           return std::ssize(later.value) - size >= kLeastForConditions;
+         });
 }
 
 bool is_deleted_by(const Cascade& cascade, const KeyGeneration& generation) {
@@ -66,8 +82,8 @@ Result<Cascades> Cascades::find(const KeyHistory& history, const KeyTarget& targ
 }
 
 // The deletionTimestamp cannot be read. But it was set after the last object was created, and
-// before the default objects were deleted. If the namespace has several writes in between, any of
-// them may be the mark: its controller reports pods that remain. 0: unknown.
+// before the default objects were deleted. The namespace may have other writes in between: earlier
+// ones of users, and later ones in which its controller reports the pods that remain. 0: unknown.
 std::int64_t Cascades::start_of_encrypted(const KeyGeneration& name_space) {
   if (!traces_) {
     auto& all = traces_.emplace();
@@ -88,15 +104,22 @@ std::int64_t Cascades::start_of_encrypted(const KeyGeneration& name_space) {
   const auto& versions = name_space.versions;
   const auto end = std::ranges::lower_bound(versions, *std::prev(after_emptied), {},
                                             &snapshot::KeyEntry::revision);
+  const auto after_created = traces.creations.lower_bound(name_space.deleted_at);
+  const auto last_creation =
+      after_created == traces.creations.begin() ? 0 : *std::prev(after_created);
+  const auto could_be_mark = [last_creation](const snapshot::KeyEntry& write) {
+    return write.revision >= last_creation && write.revision != write.create_revision;
+  };
+  std::int64_t began = 0;
   // The version before the mark is the one to restore.
-  if (static_cast<std::size_t>(end - versions.begin()) < name_space.outdated + 2) return 0;
-  const auto began = std::prev(end)->revision;
-  const auto created = traces.creations.upper_bound(began);
-  if (created != traces.creations.end() && *created < name_space.deleted_at) return 0;
-  const auto& before = *std::prev(end, 2);
-  const bool is_only_write = before.revision == before.create_revision ||
-                             traces.creations.upper_bound(before.revision) != created;
-  return is_only_write ? began : 0;
+  for (auto i = name_space.outdated + 1; i < versions.size(); ++i) {
+    const auto write = versions.begin() + static_cast<std::ptrdiff_t>(i);
+    if (write >= end || !could_be_mark(*write)) continue;
+    const bool is_only_write = std::next(write) == end && !could_be_mark(versions[i - 1]);
+    if (!is_only_write && !has_size_of_mark(std::span(versions).subspan(i - 1))) continue;
+    if (std::exchange(began, write->revision) != 0) return 0;
+  }
+  return began;
 }
 
 void Cascades::add_parent(const KeyGeneration& generation, const KeyGeneration* next) {

@@ -66,12 +66,26 @@ class ExcerptReader {
 
   bool has_skipped() const { return past_.start() > past_.oldest(); }
 
-  Task<Result<SharedDatabase>> read() {
+  Task<Result<SharedDatabase>> read_state(std::int64_t revision) {
+    auto done = co_await past_.find_revisions();
+    if (!done) co_return done.error();
+    if (revision < past_.oldest() || revision > past_.revision())
+      co_return Error{ErrorCode::kOutOfRange, "the cluster does not have that revision"};
+    past_.limit_to(revision);
+    done = co_await find_roots();
+    if (done) done = co_await add_scope(0);
+    if (!done) co_return done.error();
+    co_return finish({.revision = revision, .compact_revision = revision});
+  }
+
+  /// `since`: see ClusterHistoryOptions.
+  Task<Result<SharedDatabase>> read(std::int64_t since = 0) {
     auto done = co_await past_.find_revisions();
     if (!done) co_return done.error();
     const auto after = co_await read_status(cluster_);
     done = co_await find_roots();
     if (done && method_ == ExcerptMethod::kRecent) done = co_await skip_old_changes();
+    if (done && since != 0) done = co_await skip_changes_until(since);
     const bool seemed_plain = may_be_plain();
     if (done) done = co_await add_scope(after.db_size());
     // The start was chosen without regard to an API server that only the keys have revealed.
@@ -95,6 +109,21 @@ class ExcerptReader {
     const auto start = co_await find_recent_start(past_, scope_, roots_);
     if (start) past_.skip_until(*start);
     if (!start && start.error().code != ErrorCode::kResourceExhausted) co_return start.error();
+    co_return Result<void>{};
+  }
+
+  Task<Result<void>> skip_changes_until(std::int64_t revision) {
+    if (revision - past_.oldest() <= kFewRevisions || revision > past_.revision() ||
+        !may_be_plain() || !scope_.resource.empty())
+      co_return Result<void>{};
+    if (!scope_.is_prefix) {
+      // If it was a key only in the skipped revisions, the word would be taken for a prefix.
+      auto key = etcd::KeyRange::one(scope_.word);
+      const auto keys = co_await past_.count(std::move(key), revision);
+      if (!keys) co_return keys.error();
+      if (*keys == 0) co_return Result<void>{};
+    }
+    past_.skip_until(revision);
     co_return Result<void>{};
   }
 
@@ -298,11 +327,11 @@ class ExcerptReader {
 };
 
 Task<Result<SharedDatabase>> read_excerpt(etcd::MemberConnections& cluster, const KeyScope& scope,
-                                          ExcerptMethod method) {
+                                          ExcerptMethod method, std::int64_t since = 0) {
   const auto status = co_await read_status(cluster);
   {
     ExcerptReader reader(cluster, scope, method, status);
-    auto excerpt = co_await reader.read();
+    auto excerpt = co_await reader.read(since);
     if (excerpt || !reader.has_skipped()) co_return excerpt;
   }
   ExcerptReader whole(cluster, scope, ExcerptMethod::kCheap, status);
@@ -354,7 +383,7 @@ Task<Result<SharedDatabase>> read_cluster_history(etcd::MemberConnections& clust
                                                   ClusterHistoryOptions options) {
   if (!options.scope.is_all()) {
     const auto method = options.only_recent ? ExcerptMethod::kRecent : ExcerptMethod::kCheap;
-    auto excerpt = co_await read_excerpt(cluster, options.scope, method);
+    auto excerpt = co_await read_excerpt(cluster, options.scope, method, options.since);
     if (excerpt) co_return excerpt;
   }
   auto whole = co_await read_whole_snapshot(cluster, options);
@@ -366,6 +395,14 @@ Task<Result<SharedDatabase>> read_cluster_history(etcd::MemberConnections& clust
   if ((*whole)->log.revision() >= options.min_revision) co_return whole;
   co_return Error{ErrorCode::kUnavailable,
                   "the member that sent the snapshot is lagging behind: run the command again"};
+}
+
+Task<Result<SharedDatabase>> read_state_of_scope(etcd::MemberConnections& cluster,
+                                                 const KeyScope& scope, std::int64_t revision) {
+  if (scope.is_all()) co_return snapshot_costs_less();
+  const auto status = co_await read_status(cluster);
+  ExcerptReader reader(cluster, scope, ExcerptMethod::kCheap, status);
+  co_return co_await reader.read_state(revision);
 }
 
 Error history_failure(const Error& error) {

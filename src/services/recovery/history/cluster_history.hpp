@@ -17,6 +17,7 @@ struct ClusterHistoryOptions {
   /// The changes before the deletions in the scope may be skipped: see find_recent_start(). The
   /// facts of the result say whether they were.
   bool only_recent = false;
+  std::int64_t since = 0;             ///< the changes up to this revision may be skipped too
   std::int64_t min_revision = 0;      ///< a snapshot that ends earlier is an error
   std::filesystem::path directory{};  ///< for a snapshot; if it is not usable, the temporary one
   std::uint64_t min_free_space = 0;   ///< see SpaceRequest
@@ -34,6 +35,11 @@ struct ClusterHistoryOptions {
 /// Errors: see history_failure().
 Task<Result<SharedDatabase>> read_cluster_history(etcd::MemberConnections& cluster,
                                                   ClusterHistoryOptions options);
+
+/// The same keys, but only as they were at `revision`. Its cost does not grow with the history.
+/// Errors: kOutOfRange: the cluster does not have that revision; those of PastKeys.
+Task<Result<SharedDatabase>> read_state_of_scope(etcd::MemberConnections& cluster,
+                                                 const KeyScope& scope, std::int64_t revision);
 
 /// Adds what reading the history needs, and sets the reason kHistoryUnreadable.
 Error history_failure(const Error& error);

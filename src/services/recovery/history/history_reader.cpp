@@ -47,6 +47,7 @@ bool has_unchanged_keys(const snapshot::KeyLog& log, const wire::RangeResponse& 
 void add_change_log(StoredInventory& stored, const ChangeLogReader& log) {
   std::map<std::int64_t, WallTime, std::greater<>> bases;
   for (const auto* const stretch : log.stretches()) {
+    stored.stretches.push_back({{stretch->first, stretch->last}, stretch->until});
     for (const auto& each : stretch->segments)
       stored.segments.push_back({each.name.last, each.name.until});
     for (const auto& each : stretch->backups) bases.emplace(each.revision, each.taken_at);
@@ -87,6 +88,7 @@ Inventory HistoryReader::inventory() const {
   if (options_.timeline) known.origin = Inventory::Origin::kEarlierTimeline;
   if (options_.file) known.origin = Inventory::Origin::kFile;
   if (cluster_.file) known.skipped_until = facts_of(cluster_.file->log.base()).skipped_until;
+  if (cluster_.versions) known.watched_from = cluster_.versions->first_revision();
   for (const auto& part : history_->parts) {
     const auto& log = part.file->log;
     known.parts.push_back({log.compact_revision(), log.revision(), log.base().revision(),
@@ -106,7 +108,6 @@ Inventory HistoryReader::inventory() const {
 }
 
 Result<std::optional<Read>> HistoryReader::next_read(const Need& need, std::span<const Read> done) {
-  if (need.compact_revision) cluster_.compact_revision = *need.compact_revision;
   auto next = plan_read(inventory(), need, done);
   // A list that is about to be replaced is not compared with the cluster.
   if (!stored_.log || stored_.has_timeline || (next && next->source == Read::Source::kStoreNow))
@@ -144,12 +145,15 @@ Result<SharedHistory> HistoryReader::read_files(const Need& need) {
 Task<Result<void>> HistoryReader::ask_cluster(const Read& read, const Need& need) {
   Result<void> done;
   if (read.source == Read::Source::kSample) co_return co_await sample_cluster(read.keys);
+  if (read.source == Read::Source::kKeyWatch) co_return co_await watch_key(need.key);
   if (read.source == Read::Source::kProbe) {
     const auto now = co_await read_any_key();
     cluster_.contact = Inventory::Contact::kReachable;
     if (!now && means_outage(now.error())) done = now.error();
+  } else if (read.source == Read::Source::kClusterState) {
+    done = co_await read_cluster_state(read.revisions.last);
   } else {
-    done = co_await read_cluster(read.source == Read::Source::kRecentCluster);
+    done = co_await read_cluster(read);
   }
   if (done) co_return done;
   if (need.kind == Need::Kind::kState) {
@@ -205,6 +209,8 @@ Result<void> HistoryReader::read_file(Read& read, const Need& need) {
     case kTimes:  // only the caller knows the revisions of its deletions
     case kProbe:
     case kSample:
+    case kKeyWatch:
+    case kClusterState:
     case kRecentCluster:
     case kCluster:
       break;
@@ -265,12 +271,35 @@ Task<Result<void>> HistoryReader::sample_cluster(etcd::KeyRange own) {
   co_return Result<void>{};
 }
 
-Task<Result<void>> HistoryReader::read_cluster(bool only_recent) {
+Task<Result<void>> HistoryReader::watch_key(std::string key) {
+  auto versions = co_await watch_versions(connections_, std::move(key));
+  if (!versions) co_return versions.error();
+  cluster_.compact_revision = versions->compact_revision;
+  cluster_.versions = *std::move(versions);
+  co_return Result<void>{};
+}
+
+// Only an outage is an error, since the plan has other ways to that revision.
+Task<Result<void>> HistoryReader::read_cluster_state(std::int64_t revision) {
+  const auto now = co_await read_any_key();
+  if (!now && means_outage(now.error())) co_return now.error();
+  if (!now) co_return Result<void>{};
+  const auto file = co_await read_state_of_scope(connections_, options_.scope, revision);
+  if (!file) co_return Result<void>{};
+  change_history([&](KeyHistory& history) {
+    history.parts = {{.file = *file}};
+    history.commands.cluster_flag = cluster_id_flag(ClusterId{now->header().cluster_id()});
+  });
+  co_return Result<void>{};
+}
+
+Task<Result<void>> HistoryReader::read_cluster(const Read& read) {
   const auto now = co_await read_any_key();
   if (!now && now.error().code != ErrorCode::kPermissionDenied) co_return now.error();
   if (!now) co_return history_failure(now.error());
   ClusterHistoryOptions wanted{.scope = options_.scope,
-                               .only_recent = only_recent,
+                               .only_recent = read.source == Read::Source::kRecentCluster,
+                               .since = read.revisions.first,
                                .min_revision = now->header().revision(),
                                .directory = options_.saved_directory,
                                .min_free_space = monitor_.storage_policy().min_free_space,
@@ -328,6 +357,7 @@ Result<void> HistoryReader::list_stored(Listing listing) {
   if (backup::age_key_file().empty() && std::ranges::any_of((*files)->backups, is_encrypted))
     stored_.is_accessible = false;
   stored_.segment_interval = (*files)->segment_interval;
+  stored_.has_unread_records = (*files)->has_unread_records;
   const Notes problem = [this](std::string_view clause) { report_problem(clause); };
   const Notes doubt = [this](std::string_view sentences) {
     if (std::ranges::count(doubts_, sentences) > 0) return;
@@ -519,7 +549,8 @@ std::string HistoryReader::advice_for_older(std::int64_t revision) const {
     return monitor_.flags().empty() ? "--config reads the monitor's backups and change log"
                                     : "the monitor's configuration has no backups";
   }
-  if (!is_complete()) return "some of the monitor's files cannot be read";
+  if (!is_complete() || stored_.has_unread_records)
+    return "some of the monitor's files cannot be read";
   if (stored_.has_skipped_backups)
     return "the change log and the backups that were searched do not have it either";
   const auto awaited = awaited_revisions();

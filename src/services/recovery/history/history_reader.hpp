@@ -15,6 +15,7 @@
 #include "etcd/member_connections.hpp"
 #include "recovery/history/change_log_reader.hpp"
 #include "recovery/history/key_target.hpp"
+#include "recovery/history/live_versions.hpp"
 #include "recovery/history/read_plan.hpp"
 #include "recovery/history/saved_history.hpp"
 
@@ -68,7 +69,7 @@ class HistoryReader {
   Task<Result<PastState>> state_at(backup::PointInTime point, KeysInQuestion keys);
   /// After a read of Need::Kind::kState. Errors: kOutOfRange.
   Result<SharedDatabase> state_at_revision(std::int64_t revision) const;
-  /// Goes through the change log where it has the revisions, and through snapshots elsewhere.
+  /// Takes the steps of plan_search_step().
   Result<SearchEnd> search_backwards(const BackwardSearch& search);
   /// Adds to times() what the listed change log knows. `revisions`: sorted.
   Result<void> read_times(std::span<const std::int64_t> revisions);
@@ -82,6 +83,10 @@ class HistoryReader {
   const ChangeLogReader* change_log() const { return stored_.log.get(); }
   /// After a read of Need::Kind::kRevert. Null: the history has to have the revert.
   const SharedDatabase& revert_record() const { return revert_record_; }
+  /// After a read of Need::Kind::kVersions, the newest ones. Null: history() has them all.
+  const LiveVersions* live_versions() const {
+    return cluster_.versions ? &*cluster_.versions : nullptr;
+  }
   /// Null: it reads the present timeline.
   const backup::Timeline* timeline() const {
     return stored_.log ? stored_.log->earlier() : nullptr;
@@ -126,6 +131,7 @@ class HistoryReader {
     std::function<bool(const snapshot::KeyLog&)> fits{};  ///< empty: the newest part decides
     KnownChanges known{};
     SharedDatabase file{};  ///< its own history
+    std::optional<LiveVersions> versions{};
   };
   struct Stored {
     bool is_listed = false;
@@ -138,6 +144,7 @@ class HistoryReader {
     std::set<std::string> read_backups{};
     std::uint64_t read_bytes = 0;
     bool has_skipped_backups = false;
+    bool has_unread_records = false;
   };
   enum class StoreRequest : std::uint8_t { kNotSent, kUnanswered, kDone };
 
@@ -149,7 +156,9 @@ class HistoryReader {
 
   Task<Result<wire::RangeResponse>> read_any_key();
   Task<Result<void>> sample_cluster(etcd::KeyRange own);
-  Task<Result<void>> read_cluster(bool only_recent);
+  Task<Result<void>> watch_key(std::string key);
+  Task<Result<void>> read_cluster_state(std::int64_t revision);
+  Task<Result<void>> read_cluster(const Read& read);
   void read_saved_files(SavedFiles wanted);
   void read_saved_revert(std::uint64_t id);
   Result<void> list_stored(Listing listing);

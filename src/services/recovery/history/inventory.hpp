@@ -18,6 +18,11 @@ struct StoredInventory {
     std::int64_t last = 0;  ///< revision
     WallTime until{};
   };
+  /// Segments without a gap between them.
+  struct Stretch {
+    RevisionRange revisions{};
+    WallTime until{};
+  };
   /// A backup that the change log continues.
   struct Base {
     std::int64_t revision = 0;
@@ -38,12 +43,13 @@ struct StoredInventory {
   };
 
   bool is_listed = false;
-  bool was_given_up = false;        ///< the list was optional, and did not come in time
-  bool was_asked_to_store = false;  ///< the monitor, for its newest changes
-  bool can_read_backups = true;     ///< false: the limit for one command is reached
-  std::vector<Segment> segments{};  ///< the oldest first
-  std::vector<Base> bases{};        ///< the newest first
-  std::vector<Backup> backups{};    ///< those that may add to the history, the newest first
+  bool was_given_up = false;         ///< the list was optional, and did not come in time
+  bool was_asked_to_store = false;   ///< the monitor, for its newest changes
+  bool can_read_backups = true;      ///< false: the limit for one command is reached
+  std::vector<Segment> segments{};   ///< the oldest first
+  std::vector<Stretch> stretches{};  ///< the oldest first
+  std::vector<Base> bases{};         ///< the newest first
+  std::vector<Backup> backups{};     ///< those that may add to the history, the newest first
   std::optional<End> end{};
 
   /// The revisions that arrived within `span` of `point`. Without a segment beyond them, the range
@@ -74,6 +80,8 @@ struct Inventory {
   std::vector<Part> parts{};       ///< the oldest first
   std::int64_t end_of_gaps = 0;    ///< see KeyHistory
   bool has_revert_record = false;
+  /// A watch has returned the versions of the wanted key from this revision on; 0: none has.
+  std::int64_t watched_from = 0;
   StoredInventory stored{};
 
   bool is_live() const { return contact == Contact::kSampled || contact == Contact::kRead; }

@@ -83,12 +83,13 @@ class Steps {
   NextRead once(Read read) const { return has_read(read.source) ? NextRead() : std::move(read); }
 
   /// The newest part of the history. `of_cluster`: how the cluster is read.
-  NextRead present(ReadSource of_cluster = ReadSource::kCluster) const {
+  NextRead present(ReadSource of_cluster = ReadSource::kCluster,
+                   RevisionRange revisions = kAllRevisions) const {
     if (!inventory_.parts.empty()) return std::nullopt;
     if (inventory_.origin == Inventory::Origin::kEarlierTimeline)
       return once({ReadSource::kEndOfTimeline});
-    const bool is_down = inventory_.contact == Inventory::Contact::kDown;
-    return once({is_down ? ReadSource::kNewestBackup : of_cluster});
+    if (inventory_.contact == Inventory::Contact::kDown) return once({ReadSource::kNewestBackup});
+    return once({of_cluster, revisions});
   }
 
   /// Without a compaction, the cluster has everything that was saved.
@@ -144,6 +145,7 @@ NextRead plan_search(const Inventory& inventory, const Need& need, const Steps& 
 // The monitor's files come before the cluster: they cost etcd nothing, and work while it is down.
 NextRead plan_state(const Inventory& inventory, const Need& need, const Steps& steps) {
   const auto revision = need.revisions.last;
+  if (revision < inventory.skipped_until) return steps.once({ReadSource::kCluster});
   if (inventory.contains(revision, revision)) return std::nullopt;
   if (auto saved = steps.saved(ReadSource::kSavedSnapshots, revision)) return saved;
   if (auto list = steps.list(need)) return list;
@@ -158,11 +160,18 @@ NextRead plan_state(const Inventory& inventory, const Need& need, const Steps& s
   if (inventory.origin != Inventory::Origin::kCluster ||
       inventory.contact != Inventory::Contact::kNone)
     return std::nullopt;
+  if (auto state = steps.once({ReadSource::kClusterState, {revision, revision}})) return state;
   return steps.once({ReadSource::kCluster});
 }
 
-NextRead plan_versions(const Inventory& inventory, const Need& need, const Steps& steps) {
+NextRead plan_versions(const Inventory& inventory, Need need, const Steps& steps) {
   const auto& stored = inventory.stored;
+  // A watch needs only the permission to read that key.
+  if (inventory.contact == Inventory::Contact::kSampled) {
+    if (auto watch = steps.once({ReadSource::kKeyWatch})) return watch;
+    if (inventory.compact_revision == 0) return std::nullopt;
+  }
+  if (inventory.watched_from != 0) need.revisions.last = inventory.watched_from;
   if (inventory.parts.empty() && !steps.has_reached(ReadSource::kSavedFiles)) {
     if (auto saved = steps.saved(ReadSource::kSavedFiles)) return saved;
   }
@@ -414,7 +423,55 @@ NextRead plan_deletions(const Inventory& inventory, const Need& whole, const Ste
   return next;
 }
 
+// The newest of the wanted revisions that the change log has.
+std::optional<SearchStep> step_in_log(const Inventory& inventory, RevisionRange wanted) {
+  const auto& stretches = inventory.stored.stretches;
+  for (auto i = stretches.size(); i-- > 0;) {
+    const auto [first, last] = stretches[i].revisions;
+    if (first > wanted.last) continue;
+    return SearchStep{
+        SearchStep::Source::kChangeLog, {wanted.first, std::min(last, wanted.last)}, i};
+  }
+  return std::nullopt;
+}
+
+// The same for the snapshots. One has the changes after its compaction.
+std::optional<SearchStep> step_in_snapshot(const Inventory& inventory, RevisionRange wanted) {
+  for (auto i = inventory.parts.size(); i-- > 0;) {
+    const auto& part = inventory.parts[i];
+    const auto last = std::min(part.base_revision, wanted.last);
+    if (part.is_partial || part.compact_revision >= last) continue;
+    return SearchStep{SearchStep::Source::kSnapshot,
+                      {std::max(wanted.first, part.compact_revision + 1), last},
+                      i};
+  }
+  return std::nullopt;
+}
+
 }  // namespace
+
+// The change log comes first, because it has the exact times.
+std::optional<SearchStep> plan_search_step(const Inventory& inventory, RevisionRange wanted,
+                                           std::int64_t reached) {
+  if (reached != 0) wanted.last = reached - 1;
+  // The log may have grown since the cluster was read.
+  if (inventory.contact == Inventory::Contact::kRead)
+    wanted.last = std::min(wanted.last, inventory.revision);
+  const auto logged = step_in_log(inventory, wanted);
+  auto step = step_in_snapshot(inventory, wanted);
+  if (logged && (!step || step->revisions.last <= logged->revisions.last)) {
+    step = logged;
+  } else if (logged) {
+    step->revisions.first = std::max(step->revisions.first, logged->revisions.last + 1);
+  }
+  // Revision 1 has no changes.
+  if (!step || step->revisions.last < std::max<std::int64_t>(2, wanted.first)) return std::nullopt;
+  if (reached == 0 || step->revisions.last == wanted.last) return step;
+  SearchStep gap{SearchStep::Source::kGap, {step->revisions.last + 1, wanted.last}};
+  if (step->source == SearchStep::Source::kChangeLog)
+    gap.gap_began = inventory.stored.stretches[step->index].until;
+  return gap;
+}
 
 std::optional<Read> plan_read(const Inventory& inventory, const Need& need,
                               std::span<const Read> done) {
@@ -426,7 +483,7 @@ std::optional<Read> plan_read(const Inventory& inventory, const Need& need,
     case Need::Kind::kLiveNames:
       return steps.present(ReadSource::kProbe);
     case Need::Kind::kPresent:
-      return steps.present();
+      return steps.present(ReadSource::kCluster, need.revisions);
     case Need::Kind::kPastNames:
       return inventory.parts.empty() ? steps.present() : steps.saved(ReadSource::kSavedFiles);
     case Need::Kind::kCoverage:

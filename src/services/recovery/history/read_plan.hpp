@@ -60,12 +60,12 @@ struct DeletionNeed {
 struct Need {
   enum class Kind : std::uint8_t {
     kLiveNames,  ///< a place to look up keys: the cluster, or a backup if the cluster is down
-    kPresent,    ///< what the cluster has not compacted; of an earlier timeline, its end
+    kPresent,    ///< what the cluster has since `revisions.first`; of another timeline, its end
     kPastNames,  ///< the same, and the deleted keys that saved files have
     kCoverage,   ///< only the list of the monitor's files
     kSearch,     ///< what a backward search of `revisions` goes through
     kState,      ///< all keys at `revisions.last`
-    kVersions,   ///< every version of `keys` up to `revisions.last`, from `since` on
+    kVersions,   ///< every version of `key` from `since` on, and the stored ones of `keys`
     kRevert,     ///< the writes of a revert in `revisions`, and the values before them
     kDeletions,
   };
@@ -75,8 +75,7 @@ struct Need {
   etcd::KeyRange keys = etcd::KeyRange::all();
   RevisionRange revisions = kAllRevisions;
   std::optional<backup::PointInTime> since{};
-  /// With kVersions: the cluster's, if a watch has revealed it.
-  std::optional<std::int64_t> compact_revision{};
+  std::string key{};
   WallTime exact_times_until{};  ///< only stored changes have exact times
   bool is_optional = false;      ///< with kCoverage: the command can do without the list
   std::uint64_t revert_id = 0;
@@ -92,8 +91,10 @@ struct Read {
   enum class Source : std::uint8_t {
     kProbe,          ///< whether the cluster works
     kSample,         ///< some of its keys, which tell the files of its history from others
+    kKeyWatch,       ///< its versions of one key
+    kClusterState,   ///< its keys at one revision; nothing if that is compacted, or costs too much
     kRecentCluster,  ///< its history since just before the deletions of the keys
-    kCluster,        ///< its history since the compaction
+    kCluster,        ///< its history since the compaction, or at least since `revisions.first`
     kTimeline,       ///< the list of the monitor's files, for an earlier timeline
     kEndOfTimeline,
     kNewestBackup,
@@ -127,6 +128,20 @@ struct Read {
 /// be damaged, and a deletion may begin earlier than it seemed.
 std::optional<Read> plan_read(const Inventory& inventory, const Need& need,
                               std::span<const Read> done);
+
+struct SearchStep {
+  enum class Source : std::uint8_t { kChangeLog, kSnapshot, kGap };
+
+  Source source = Source::kGap;
+  RevisionRange revisions{};  ///< a stretch of the change log may end before the first one
+  std::size_t index = 0;      ///< in the inventory's stretches or parts
+  std::optional<WallTime> gap_began{};
+};
+
+/// The next step of a backward search of `wanted`, after a read of Need::Kind::kSearch; nullopt: no
+/// source has an older revision. `reached`: the oldest revision of the steps so far; 0: none.
+std::optional<SearchStep> plan_search_step(const Inventory& inventory, RevisionRange wanted,
+                                           std::int64_t reached);
 
 /// Whether a search for deletions has ended although the backups that it has postponed may have
 /// more.

@@ -38,7 +38,6 @@ class SimulatedReader {
   std::string reads_for(const std::vector<Need>& needs) {
     std::vector<std::string> names;
     for (auto need : needs) {
-      if (need.compact_revision) known_.compact_revision = *need.compact_revision;
       std::vector<Read> done;
       while (auto read = plan_read(known_, need, done)) {
         if (done.size() == 50) return "endless";
@@ -84,16 +83,27 @@ class SimulatedReader {
     }
   }
 
-  std::string ask_cluster(Read::Source source) {
+  std::string ask_cluster(const Read& read) {
     using enum Read::Source;
     using Contact = Inventory::Contact;
+    const auto source = read.source;
+    const auto first = read.revisions.first;
+    if (source == kKeyWatch) {
+      known_.compact_revision = sources_.compacted;
+      known_.watched_from = std::max<std::int64_t>(1, sources_.compacted - 10);
+      return "watch";
+    }
+    if (source == kClusterState) {
+      if (first >= sources_.compacted) known_.parts = {{first, first, first}};
+      return "state";
+    }
     known_.contact = sources_.is_down ? Contact::kDown : Contact::kReachable;
     if (source == kProbe || sources_.is_down) return source == kProbe ? "probe" : "cluster";
     known_.contact = source == kSample ? Contact::kSampled : Contact::kRead;
     known_.revision = kPresentRevision;
     known_.compact_revision = source == kSample ? 0 : sources_.compacted;
     if (source == kSample) return "sample";
-    known_.skipped_until = source == kRecentCluster ? sources_.skipped_until : 0;
+    known_.skipped_until = source == kRecentCluster ? sources_.skipped_until : first;
     known_.parts = {{sources_.compacted, kPresentRevision, kPresentRevision}};
     return source == kRecentCluster ? "recent" : "cluster";
   }
@@ -120,7 +130,7 @@ class SimulatedReader {
 
   std::string perform(const Read& read) {
     using enum Read::Source;
-    if (read.asks_cluster()) return ask_cluster(read.source);
+    if (read.asks_cluster()) return ask_cluster(read);
     switch (read.source) {
       case kTimeline:
         list();
@@ -184,20 +194,23 @@ Need need_deletions(const DeletionNeed& deletions) {
 
 TEST(ReadPlan, ForAState) {
   const Need present{.kind = Need::Kind::kPresent};
+  const Need since_980{.kind = Need::Kind::kPresent, .revisions = {980, kAllRevisions.last}};
   expect_reads({
       {"the log spares the cluster", {}, {need_state(555)}, "list, log 555-555"},
-      {"not stored", {}, {need_state(995)}, "list, log 995-995, cluster"},
-      {"no monitor", {.stored_until = 0}, {need_state(555)}, "list, cluster, snapshots"},
+      {"not stored", {}, {need_state(995)}, "list, log 995-995, state"},
+      {"no monitor", {.stored_until = 0}, {need_state(555)}, "list, state, cluster, snapshots"},
       {"only backups", {.has_log = false}, {need_state(590)}, "list, backups 600"},
       {"not yet is not gone",
        {.stored_until = 900},
        {need_state(920)},
-       "list, log 920-920, cluster, snapshots, store, log 920-920"},
+       "list, log 920-920, state, cluster, snapshots, store, log 920-920"},
       {"a monitor on another host",
        {.stored_until = 900, .answers = false},
        {need_state(920)},
-       "list, log 920-920, cluster, snapshots, store, log 920-920"},
+       "list, log 920-920, state, cluster, snapshots, store, log 920-920"},
       {"a revert of recent changes", {}, {present, need_state(960)}, "cluster"},
+      {"a revert to a revision", {}, {since_980, need_state(980)}, "cluster"},
+      {"a revision that it has skipped", {}, {since_980, need_state(979)}, "cluster, cluster"},
       {"a revert that needs no newer segment",
        {.stored_until = 900},
        {present, need_state(555)},
@@ -213,25 +226,30 @@ TEST(ReadPlan, ForAState) {
 TEST(ReadPlan, ForVersionsAndReverts) {
   const Need names{.kind = Need::Kind::kLiveNames};
   const Need coverage{.kind = Need::Kind::kCoverage};
-  const Need versions{
-      .kind = Need::Kind::kVersions, .revisions = {0, 940}, .compact_revision = 950};
+  const Need versions{.kind = Need::Kind::kVersions};
   const auto revert = [](std::int64_t revision) {
     return Need{.kind = Need::Kind::kRevert, .revisions = {revision, revision}};
   };
   expect_reads({
-      {"a key", {}, {names, coverage, versions}, "probe, sample, list?, saved, log 0-940"},
+      {"a key", {}, {names, coverage, versions}, "probe, sample, list?, watch, saved, log 0-940"},
       {"its last compacted version",
        {.stored_until = 900},
        {names, coverage, versions},
-       "probe, sample, list?, saved, store, log 0-940"},
+       "probe, sample, list?, watch, saved, store, log 0-940"},
       {"no log",
        {.stored_until = 250, .has_log = false, .answers = false},
        {names, coverage, versions},
-       "probe, sample, list?, saved, store, backups 200, backups 100"},
-      {"down",
-       {.is_down = true},
-       {names, {.kind = Need::Kind::kVersions}},
-       "probe, backups 900, log 0-"},
+       "probe, sample, list?, watch, saved, store, backups 200, backups 100"},
+      {"down", {.is_down = true}, {names, coverage, versions}, "probe, backups 900, log 0-"},
+      {"never compacted",
+       {.compacted = 0},
+       {names, coverage, versions},
+       "probe, sample, list?, watch"},
+      {"a file", {.origin = Inventory::Origin::kFile}, {names, coverage, versions}, ""},
+      {"another timeline",
+       {.origin = Inventory::Origin::kEarlierTimeline, .stored_until = 190},
+       {versions},
+       "timeline, log 0-"},
       {"a prefix",
        {},
        {{.kind = Need::Kind::kPastNames}, {.kind = Need::Kind::kSearch}},
@@ -296,6 +314,60 @@ TEST(ReadPlan, ForDeletions) {
        {need_deletions({})},
        "cluster, backups 900, log 0-"},
   });
+}
+
+std::string search_steps(const Inventory& inventory, RevisionRange wanted) {
+  std::vector<std::string> steps;
+  for (std::int64_t reached = 0; steps.size() < 10;) {
+    const auto step = plan_search_step(inventory, wanted, reached);
+    if (!step) break;
+    const bool is_log = step->source == SearchStep::Source::kChangeLog;
+    reached = step->revisions.first;
+    if (is_log)
+      reached = std::max(reached, inventory.stored.stretches[step->index].revisions.first);
+    const auto* const other = step->source == SearchStep::Source::kGap ? "gap" : "snapshot";
+    steps.push_back(fmt::format("{} {}-{}{}", is_log ? "log" : other, reached, step->revisions.last,
+                                step->gap_began ? " with a time" : ""));
+  }
+  return fmt::to_string(fmt::join(steps, ", "));
+}
+
+TEST(ReadPlan, ForABackwardSearch) {
+  const Inventory::Part cluster{950, kPresentRevision, kPresentRevision};
+  const Inventory::Part backup{580, 600, 600};
+  const struct {
+    std::string_view name;
+    std::vector<Inventory::Part> parts;
+    std::vector<RevisionRange> logged;
+    std::string_view steps;
+    RevisionRange wanted = kAllRevisions;
+    Inventory::Contact contact = Inventory::Contact::kRead;
+  } cases[] = {
+      {"no monitor", {cluster}, {}, "snapshot 951-1000"},
+      {"the log has the times", {cluster}, {{101, 990}}, "snapshot 991-1000, log 101-990"},
+      {"the log has grown", {cluster}, {{101, 1'010}}, "log 101-1000"},
+      {"down", {backup}, {{101, 990}}, "log 101-990", kAllRevisions, Inventory::Contact::kDown},
+      {"a period", {cluster}, {{101, 990}}, "log 200-300", {200, 300}},
+      {"only backups", {backup, cluster}, {}, "snapshot 951-1000, gap 601-950, snapshot 581-600"},
+      {"a backup in a gap of the log",
+       {backup, cluster},
+       {{101, 500}, {601, 990}},
+       "snapshot 991-1000, log 601-990, snapshot 581-600, gap 501-580 with a time, log 101-500"},
+      {"saved values are no source", {{580, 600, 600, true}, cluster}, {}, "snapshot 951-1000"},
+      {"the end of the history is no gap",
+       {backup, cluster},
+       {},
+       "snapshot 951-1000",
+       {700, 1'000}},
+      {"a period that ends in a gap", {backup, cluster}, {}, "snapshot 581-600", {0, 700}},
+      {"a backup that was just compacted", {{600, 600, 600}, cluster}, {}, "snapshot 951-1000"},
+      {"an empty cluster", {{0, 1, 1}}, {}, ""},
+  };
+  for (const auto& each : cases) {
+    Inventory inventory{.contact = each.contact, .revision = kPresentRevision, .parts = each.parts};
+    for (const auto& revisions : each.logged) inventory.stored.stretches.push_back({revisions});
+    EXPECT_EQ(search_steps(inventory, each.wanted), each.steps) << each.name;
+  }
 }
 
 TEST(PastKeys, SamplesAreDenseNearThePresent) {
