@@ -53,8 +53,7 @@ ReadThrottle::ReadThrottle(CommandContext& context, const FlagValues& flags) : c
 }
 
 Task<> ReadThrottle::pause_after(const wire::RangeResponse& page, SteadyTime requested,
-                                 std::int64_t requests, PacedSource& source) {
-  const auto received = std::chrono::steady_clock::now();
+                                 std::int64_t requests, PacedSource& source, SteadyTime received) {
   keys_ += page.kvs_size();
   SteadyTime next = received;
   if (rate_ && *rate_ > 0) next = begun_ + std::chrono::milliseconds(keys_ * 1'000 / *rate_);
@@ -71,7 +70,8 @@ Task<> ReadThrottle::pause_after(const wire::RangeResponse& page, SteadyTime req
                                      .requested = requested,
                                      .received = received});
   }
-  if (next > received) co_await async::sleep_until(next);
+  source.needs_pauses = next > received;
+  if (source.needs_pauses) co_await async::sleep_until(next);
 }
 
 }  // namespace etcdmon::ctl

@@ -24,6 +24,7 @@ Task<NamedConnection> connect_to_follower(CommandContext& context);
 struct PacedSource {
   etcd::ClusterConnection* connection = nullptr;
   ReadPace pace{};
+  bool needs_pauses = false;  ///< as its last page has shown
 };
 
 /// The pauses of one command between its pages: as --rate says, or else as each member's pace does.
@@ -34,9 +35,9 @@ class ReadThrottle {
  public:
   ReadThrottle(CommandContext& context, const FlagValues& flags);
 
-  /// Call it as soon as `page` has arrived. `requests`: all that were sent to `source` for pages.
+  /// `received`: when `page` has arrived. `requests`: all that were sent to `source` for pages.
   Task<> pause_after(const wire::RangeResponse& page, SteadyTime requested, std::int64_t requests,
-                     PacedSource& source);
+                     PacedSource& source, SteadyTime received = std::chrono::steady_clock::now());
 
  private:
   CommandContext& context_;

@@ -5,6 +5,7 @@
 #include <functional>
 #include <future>
 #include <optional>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -12,7 +13,7 @@
 
 #include "base/go_text.hpp"
 #include "ctl/analysis/key_difference.hpp"
-#include "ctl/analysis/throttled_read.hpp"
+#include "ctl/analysis/paced_pages.hpp"
 #include "ctl/commands/arguments.hpp"
 #include "ctl/commands/commands.hpp"
 #include "ctl/commands/object_names.hpp"
@@ -57,10 +58,10 @@ class KeyCursor {
   std::string_view suffix() const { return current()->key.substr(prefix_); }
   void advance() { ++at_; }
 
-  Task<Result<void>> load_page(Deadline deadline, ReadThrottle& throttle) {
+  Task<Result<void>> load_page(ReadThrottle& throttle) {
     page_.clear();
     at_ = 0;
-    auto read = co_await read_page(page_, deadline, throttle);
+    auto read = co_await read_page(page_, throttle);
     if (!read) co_return with_context(std::move(read).error(), name_);
     if (revision_ == 0) revision_ = read->revision;
     is_last_page_ = read->is_last;
@@ -81,7 +82,7 @@ class KeyCursor {
  private:
   /// The entries are views, which must stay valid until the next call.
   virtual Task<Result<PageHeader>> read_page(std::vector<snapshot::KeyEntry>& entries,
-                                             Deadline deadline, ReadThrottle& throttle) = 0;
+                                             ReadThrottle& throttle) = 0;
 
   std::string name_;
   std::size_t prefix_;
@@ -93,20 +94,19 @@ class KeyCursor {
 
 class ClusterCursor final : public KeyCursor {
  public:
-  ClusterCursor(std::string name, etcd::ClusterConnection& connection,
+  ClusterCursor(CommandContext& context, const NamedConnection& source,
                 const etcd::GetOptions& options)
-      : KeyCursor(std::move(name), options),
-        pages_(connection, options, kSmallPageBytes),
-        source_{&connection} {}
+      : KeyCursor(source.name, options), pages_(context, *source.connection, options) {}
+
+  /// See PacedPages.
+  void split_at(std::span<const std::string> keys) { pages_.split_at(keys); }
 
  private:
-  Task<Result<PageHeader>> read_page(std::vector<snapshot::KeyEntry>& entries, Deadline deadline,
+  Task<Result<PageHeader>> read_page(std::vector<snapshot::KeyEntry>& entries,
                                      ReadThrottle& throttle) override {
-    const auto requested = std::chrono::steady_clock::now();
-    auto page = co_await pages_.next(deadline);
+    auto page = co_await pages_.next(throttle);
     if (!page) co_return std::move(page).error();
     response_ = *std::move(page);
-    co_await throttle.pause_after(response_, requested, pages_.requests(), source_);
     for (const auto& kv : response_.kvs()) {
       entries.push_back({.key = kv.key(),
                          .value = kv.value(),
@@ -118,8 +118,7 @@ class ClusterCursor final : public KeyCursor {
     co_return PageHeader{response_.header().revision(), pages_.done()};
   }
 
-  KeyPages pages_;
-  PacedSource source_;
+  PacedPages pages_;
   wire::RangeResponse response_{};
 };
 
@@ -131,23 +130,39 @@ class FileCursor final : public KeyCursor {
         file_(file),
         sorting_(std::async(std::launch::async, &find_file_keys, std::cref(file), options)) {}
 
+  /// Keys that divide the range into pages, for a cluster with about the same keys.
+  std::vector<std::string> page_starts() const {
+    std::vector<std::string> starts;
+    const auto& sorted = sorting_.get();
+    if (!sorted) return starts;
+    std::size_t keys = 0;
+    std::size_t bytes = 0;
+    for (const auto position : sorted->positions) {
+      const auto entry = file_.log.at(position);
+      if (keys == PacedPages::kKeysOfPart || bytes >= kSmallPageBytes) {
+        starts.emplace_back(entry.key);
+        keys = bytes = 0;
+      }
+      ++keys;
+      bytes += entry.key.size() + entry.value.size();
+    }
+    return starts;
+  }
+
  private:
   Task<Result<PageHeader>> read_page(std::vector<snapshot::KeyEntry>& entries,
-                                     Deadline /*deadline*/, ReadThrottle& /*throttle*/) override {
+                                     ReadThrottle& /*throttle*/) override {
     constexpr std::size_t kPageKeys = 1'000;
-    if (sorting_.valid()) {
-      auto sorted = sorting_.get();
-      if (!sorted) co_return std::move(sorted).error();
-      positions_ = std::move(sorted->positions);
-    }
-    while (entries.size() < kPageKeys && returned_ < positions_.size())
-      entries.push_back(file_.log.at(positions_[returned_++]));
-    co_return PageHeader{file_.log.revision(), returned_ == positions_.size()};
+    const auto& sorted = sorting_.get();
+    if (!sorted) co_return sorted.error();
+    const auto& positions = sorted->positions;
+    while (entries.size() < kPageKeys && returned_ < positions.size())
+      entries.push_back(file_.log.at(positions[returned_++]));
+    co_return PageHeader{file_.log.revision(), returned_ == positions.size()};
   }
 
   const recovery::DatabaseFile& file_;
-  std::future<Result<FileKeys>> sorting_;
-  std::vector<snapshot::KeyLog::Position> positions_{};
+  std::shared_future<Result<FileKeys>> sorting_;
   std::size_t returned_ = 0;
 };
 
@@ -168,12 +183,12 @@ class KeyComparison {
   /// From now on, skips the keys that `filter` rejects. It may be empty.
   void set_filter(std::function<bool(std::string_view)> filter) { filter_ = std::move(filter); }
 
-  Task<Result<DiffCounts>> run(CommandContext& context, ReadThrottle& throttle) {
+  Task<Result<DiffCounts>> run(ReadThrottle& throttle) {
     const std::array cursors{&first_, &second_};
     for (;;) {
       for (auto* const cursor : cursors) {
         if (cursor->current() != nullptr || cursor->is_at_end()) continue;
-        const auto loaded = co_await cursor->load_page(context.deadline(), throttle);
+        const auto loaded = co_await cursor->load_page(throttle);
         if (!loaded) co_return loaded.error();
       }
       while (next_key_is_known()) compare_next();
@@ -234,12 +249,12 @@ Task<Exit> diff_clusters(CommandContext& context, const Request& request, Format
   const auto prefix = flags.text("prefix");
   const auto dest_prefix = flags.is_set("dest-prefix") ? flags.text("dest-prefix") : prefix;
   const auto source = co_await connect_to_follower(context);
-  ClusterCursor first(source.name, *source.connection, {.range = etcd::KeyRange::prefix(prefix)});
-  ClusterCursor second(request.arguments[0], **destination,
+  ClusterCursor first(context, source, {.range = etcd::KeyRange::prefix(prefix)});
+  ClusterCursor second(context, {request.arguments[0], *destination},
                        {.range = etcd::KeyRange::prefix(dest_prefix)});
   ReadThrottle throttle(context, flags);
   KeyComparison comparison(first, second, CompareMode::kValue, format, printer);
-  const auto counts = co_await comparison.run(context, throttle);
+  const auto counts = co_await comparison.run(throttle);
   if (!counts) co_return diff_failed(counts.error());
   note_counts(first, second, *counts);
   co_return Exit{counts->different == 0 ? ExitCode::kOk : kDifferent};
@@ -272,14 +287,15 @@ Task<Exit> diff_file(CommandContext& context, const Request& request, Format for
   FileCursor file(*request.file,
                   {.range = range, .revision = std::max<std::int64_t>(0, flags.number("rev"))});
   const auto member = co_await connect_to_follower(context);
-  ClusterCursor cluster(member.name, *member.connection, {.range = range});
+  ClusterCursor cluster(context, member, {.range = range});
   ReadThrottle throttle(context, flags);
   // The member works on its first page while the keys of the file are sorted.
-  const auto loaded = co_await cluster.load_page(context.deadline(), throttle);
+  const auto loaded = co_await cluster.load_page(throttle);
   if (!loaded) co_return diff_failed(loaded.error());
+  cluster.split_at(file.page_starts());
   KeyComparison comparison(file, cluster, CompareMode::kValue, format, printer);
   comparison.set_filter(keys.filter);
-  const auto counts = co_await comparison.run(context, throttle);
+  const auto counts = co_await comparison.run(throttle);
   if (!counts) co_return diff_failed(counts.error());
   note_counts(file, cluster, *counts);
   if (counts->different == 0) co_return Exit{};
@@ -353,10 +369,10 @@ Task<Exit> diff_members(CommandContext& context, const FlagValues& flags, Format
     }
     const etcd::GetOptions options{
         .range = range, .revision = revision, .consistency = etcd::Consistency::kSerializable};
-    ClusterCursor first(members[0].endpoint.name, *members[0].endpoint.connection, options);
-    ClusterCursor second(members[i].endpoint.name, *members[i].endpoint.connection, options);
+    ClusterCursor first(context, members[0].endpoint, options);
+    ClusterCursor second(context, members[i].endpoint, options);
     KeyComparison comparison(first, second, CompareMode::kAllFields, format, printer);
-    const auto counts = co_await comparison.run(context, throttle);
+    const auto counts = co_await comparison.run(throttle);
     if (!counts) co_return diff_failed(counts.error());
     note_counts(first, second, *counts);
     if (counts->different == 0 && comparable)

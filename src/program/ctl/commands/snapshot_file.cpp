@@ -135,6 +135,27 @@ void print_held_back(const std::filesystem::path& file, const StagedDataDir& sta
     fmt::print(stream, "{}", stage.with_final_paths(opened->read_to_end(kMostBytes).value_or("")));
 }
 
+// etcd's tool copies the database, and only then syncs it. With this object, the disk works during
+// the copying.
+class EarlyWriteback {
+ public:
+  explicit EarlyWriteback(std::filesystem::path database)
+      : running_(std::async(std::launch::async, &run, std::move(database), stop_.get_future())) {}
+  EarlyWriteback(const EarlyWriteback&) = delete;
+  EarlyWriteback& operator=(const EarlyWriteback&) = delete;
+  ~EarlyWriteback() { stop_.set_value(); }
+
+ private:
+  static void run(const std::filesystem::path& database, const std::future<void>& stop) {
+    constexpr std::chrono::milliseconds kInterval{10};
+    while (stop.wait_for(kInterval) == std::future_status::timeout)
+      if (const auto file = os::File::open(database)) os::start_writeback(*file);
+  }
+
+  std::promise<void> stop_;
+  std::future<void> running_;  ///< its destructor waits
+};
+
 // For a file without a checksum.
 bool is_truncated_snapshot(const std::string& path, std::string_view bytes, std::int64_t size) {
   std::error_code ignored;
@@ -185,7 +206,9 @@ Exit run_snapshot_restore(const Request& request, Printer& /*printer*/) {
   auto stage = program.empty() ? std::nullopt : stage_restore(flags);
   Loop loop{1};
   std::optional<Result<async::Subprocess>> tool;
+  std::optional<EarlyWriteback> writeback;
   if (stage) {
+    writeback.emplace(stage->path() / "member/snap/db");
     auto command = restore_command(program, source, flags, stage->path().string());
     command.out = async::Stdio::file(stage->temporary_file("out").string());
     command.err = async::Stdio::file(stage->temporary_file("err").string());
@@ -204,6 +227,7 @@ Exit run_snapshot_restore(const Request& request, Printer& /*printer*/) {
         async::Subprocess::start(loop.get_executor(), restore_command(program, source, flags, {}));
   if (!*tool) return failed(tool->error());
   const auto status = run_on(loop, (*tool)->wait());
+  writeback.reset();
   if (stage) {
     print_held_back(stage->temporary_file("out"), *stage, stdout);
     print_held_back(stage->temporary_file("err"), *stage, stderr);
