@@ -1,5 +1,6 @@
 #include "snapshot/bolt_file.hpp"
 
+#include <algorithm>
 #include <bit>
 #include <cstring>
 #include <optional>
@@ -22,6 +23,7 @@ using namespace bolt;
 
 // Each page has at least two children, so a deeper tree contains a cycle.
 constexpr int kMaxDepth = 64;
+constexpr std::size_t kCacheLine = 64;
 
 template <class T>
 T number_at(std::string_view bytes, std::size_t offset) {
@@ -169,6 +171,33 @@ class TreeWalk {
     return element;
   }
 
+  // Empty: it is not in the file. Unlike load(), this checks nothing else.
+  std::string_view child_page(const Page& branch, std::size_t index) const {
+    const auto at = kPageHeader + index * kElement;
+    if (index >= branch.count || at + kElement > branch.bytes.size()) return {};
+    const auto id = number_at<std::uint64_t>(branch.bytes, at + 8);
+    return id < seen_.size() ? bytes_.substr(id * page_size_) : std::string_view();
+  }
+
+  // A walk mostly waits for memory: for a page's header, and then for the keys that it points to.
+  // So both are requested while earlier pages are visited.
+  void prefetch_children(const Page& branch, std::size_t current) const {
+    constexpr std::size_t kHeadersAhead = 8;
+    constexpr std::size_t kKeysAhead = 3;
+    constexpr std::size_t kMostKeys = 8;
+    if (const auto later = child_page(branch, current + kHeadersAhead); !later.empty())
+      __builtin_prefetch(later.data());
+    const auto page = child_page(branch, current + kKeysAhead);
+    if (page.empty() || number_at<std::uint16_t>(page, 8) != kLeafPage) return;
+    const auto count = std::min<std::size_t>(number_at<std::uint16_t>(page, 10), kMostKeys);
+    for (auto at = kPageHeader; at < kPageHeader + count * kElement; at += kElement) {
+      const auto key = at + number_at<std::uint32_t>(page, at + 4);
+      if (key + kCacheLine >= page.size()) continue;
+      __builtin_prefetch(page.data() + key);
+      __builtin_prefetch(page.data() + key + kCacheLine);
+    }
+  }
+
   // NOLINTNEXTLINE(misc-no-recursion): at most kMaxDepth levels
   Result<void> elements(const Page& page, int depth, const Visit& visit) {
     if (page.flags != kLeafPage && page.flags != kBranchPage) {
@@ -176,6 +205,7 @@ class TreeWalk {
     }
     for (std::size_t i = 0; i < page.count; ++i) {
       ETCDMON_TRY(const auto element, element_of(page, i));
+      if (page.flags == kBranchPage) prefetch_children(page, i);
       if (page.flags == kBranchPage) {
         if (const auto done = tree(element.child, depth + 1, visit); !done) return done;
         continue;

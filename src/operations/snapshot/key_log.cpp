@@ -73,28 +73,42 @@ Result<void> KeyLog::visit(const etcd::KeyRange& range, const Visitor& visit) co
   });
 }
 
-// A hash map would take 60 bytes for each key. Here the bits above each position hold a hash of its
-// key, so that sorting the numbers brings the entries of a key together.
+// A hash map would take 60 bytes for each key. Here the bits above each position hold a mark for a
+// deletion and a hash of its key, so that sorting the numbers brings the entries of a key together.
 Result<std::vector<KeyLog::Position>> KeyLog::keys_at(const etcd::KeyRange& range,
                                                       std::int64_t revision,
                                                       const Visitor& on_old) const {
   ETCDMON_TRY(const auto last, readable_revision(revision));
-  const Position mask = std::bit_ceil(size()) - 1;
+  const Position deletion = std::bit_ceil(size());
+  const Position mask = deletion - 1;
+  const Position hash_mask = ~(mask | deletion);
   std::vector<Position> found;
   found.reserve(entries_);  // only the part that is filled takes memory
   const auto done = visit_key_bucket(file_, [&](const KeyEntry& entry, Position position) {
-    if (entry.revision <= last && is_in_range(entry.key, range))
-      found.push_back((std::hash<std::string_view>{}(entry.key) & ~mask) | position);
+    if (entry.revision > last || !is_in_range(entry.key, range)) return;
+    const Position hash = std::hash<std::string_view>{}(entry.key);
+    found.push_back((hash & hash_mask) | (entry.is_deletion ? deletion : 0) | position);
   });
   if (!done) return done.error();
   std::ranges::sort(found);
+  const auto shares_hash_with_next = [&](std::size_t i) {
+    return i + 1 < found.size() && ((found[i] ^ found[i + 1]) & hash_mask) == 0;
+  };
 
   std::size_t kept = 0;
+  std::size_t prefetched = 0;
   std::vector<PlacedEntry> newest;  // of the keys with the current hash
   for (std::size_t i = 0; i < found.size(); ++i) {
+    // The only entry of a key need not be read.
+    if (newest.empty() && !shares_hash_with_next(i) && (found[i] & deletion) == 0) {
+      found[kept++] = found[i] & mask;
+      continue;
+    }
     // The entries are scattered over the file. Requested together, their cache misses overlap.
-    for (auto j = i; i % kEntriesAhead == 0 && j < std::min(found.size(), i + kEntriesAhead); ++j)
-      __builtin_prefetch(file_.at(found[j] & mask).value.data());
+    if (i >= prefetched) {
+      for (prefetched = i; prefetched < std::min(found.size(), i + kEntriesAhead); ++prefetched)
+        __builtin_prefetch(file_.at(found[prefetched] & mask).value.data());
+    }
     PlacedEntry next{at(found[i] & mask), found[i] & mask};
     const auto same = std::ranges::find(newest, next.entry.key,
                                         [](const PlacedEntry& each) { return each.entry.key; });
@@ -105,7 +119,7 @@ Result<std::vector<KeyLog::Position>> KeyLog::keys_at(const etcd::KeyRange& rang
       if (file_.at(next.position).key > file_.at(same->position).key) std::swap(next, *same);
       if (on_old) on_old(next.entry);
     }
-    if (i + 1 < found.size() && (found[i + 1] & ~mask) == (found[i] & ~mask)) continue;
+    if (shares_hash_with_next(i)) continue;
     for (const auto& [entry, position] : newest) {
       if (!entry.is_deletion) found[kept++] = position;
       if (entry.is_deletion && on_old) on_old(entry);

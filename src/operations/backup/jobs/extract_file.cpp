@@ -1,7 +1,9 @@
 #include "backup/jobs/extract_file.hpp"
 
 #include <filesystem>
+#include <future>
 #include <optional>
+#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
@@ -27,6 +29,7 @@ class UnfinishedSnapshot {
       : directory_(std::move(directory)), stop_(stop) {}
 
   Result<snapshot::BoltWriter::Append> begin() {
+    std::ignore = wait_for_write();
     file_.reset();
     bytes_ = 0;
     auto created = os::TemporaryFile::create(directory_ + "/.etcd-monitor-unfinished-");
@@ -36,6 +39,7 @@ class UnfinishedSnapshot {
   }
 
   Result<void> complete(ExtractedFile& extracted) {
+    if (auto written = wait_for_write(); !written) return written;
     auto sum = snapshot::seal_snapshot(file_->file(), extracted.extraction.database);
     if (!sum) return file_error("writing", extracted.path, sum.error());
     if (stop_) return Error{ErrorCode::kCancelled, "interrupted"};
@@ -48,11 +52,20 @@ class UnfinishedSnapshot {
  private:
   Result<void> append(std::string_view bytes) {
     if (stop_) return Error{ErrorCode::kCancelled, "interrupted"};
-    // The disk works while the next pages are computed, and not only in the final sync.
-    const auto error = snapshot::is_nearly_full(directory_)
-                           ? make_error_code(std::errc::no_space_on_device)
-                           : os::append_uncached(file_->file(), bytes_, bytes);
+    if (auto written = wait_for_write(); !written) return written;
+    being_written_ = bytes;
+    // The kernel and the disk work while the next pages are computed.
+    write_ = std::async(std::launch::async, [this, size = bytes_] {
+      return snapshot::is_nearly_full(directory_)
+                 ? make_error_code(std::errc::no_space_on_device)
+                 : os::append_uncached(file_->file(), size, being_written_);
+    });
     bytes_ += bytes.size();
+    return {};
+  }
+
+  Result<void> wait_for_write() {
+    const auto error = write_.valid() ? write_.get() : std::error_code();
     return error ? file_error("writing to", directory_, error) : Result<void>();
   }
 
@@ -60,6 +73,8 @@ class UnfinishedSnapshot {
   const std::atomic<bool>& stop_;
   std::optional<os::TemporaryFile> file_;
   std::uint64_t bytes_ = 0;
+  std::string being_written_;
+  std::future<std::error_code> write_;  ///< last, since its destructor waits for the others' use
 };
 
 }  // namespace

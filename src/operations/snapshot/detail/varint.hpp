@@ -14,7 +14,8 @@ inline void append_varint(std::string& bytes, std::uint64_t value) {
 }
 
 /// Removes it from the beginning of `rest`. nullopt: damaged.
-inline std::optional<std::uint64_t> take_varint(std::string_view& rest) {
+/// A call would cost more than the work: most numbers have one byte.
+[[gnu::always_inline]] inline std::optional<std::uint64_t> take_varint(std::string_view& rest) {
   std::uint64_t value = 0;
   for (unsigned shift = 0; shift < 64; shift += 7) {
     if (rest.empty()) return std::nullopt;
