@@ -185,6 +185,7 @@ Evaluation evaluate(State state, Input input, const alert::Thresholds& threshold
                                   .series = &state.series,
                                   .benchmark = reports.benchmark ? &*reports.benchmark : nullptr,
                                   .no_backup_since = reports.backup.none_since,
+                                  .unread_backups = reports.backup.unread,
                                   .reported = needs_recovery ? &with_recovery : &reports.findings,
                                   .forecasts = &reports.forecasts,
                                   .circumstances = view.circumstances.get(),

@@ -243,6 +243,7 @@ void BackupTracker::publish(const std::string& name, const Cluster& cluster) con
     if (is_newer) facts = *made;
     if (!made->trouble.empty()) facts.trouble = made->trouble;
     facts.restore_time = made->restore_time;
+    facts.unread = made->unread.empty() ? cluster.watched.newest.unread : made->unread;
   }
   if (cluster.reported && (!facts.last || *cluster.reported > *facts.last)) {
     facts.last = cluster.reported;

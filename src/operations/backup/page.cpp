@@ -42,7 +42,8 @@ nlohmann::json watched_or_null(const std::optional<WatchedBackups>& watched) {
           {"scanned", watched->is_scanned},
           {"file", text_or_null(newest.source)},
           {"taken_at", newest.last ? nlohmann::json(to_rfc3339(*newest.last)) : nlohmann::json()},
-          {"trouble", text_or_null(newest.trouble)}};
+          {"trouble", text_or_null(newest.trouble)},
+          {"unread", text_or_null(newest.unread)}};
 }
 
 }  // namespace
@@ -86,6 +87,7 @@ std::string to_json_text(const BackupsPage& page, WallTime now) {
       {"changes", nlohmann::json::parse(to_json_text(page.changes))},
       {"disk", volume_or_null(page.volume)},
       {"deleted", page.deleted},
+      {"unread", text_or_null(page.unread)},
       {"backups", backups}};
   return value.dump(2, ' ', false, nlohmann::json::error_handler_t::replace);
 }

@@ -39,8 +39,20 @@ RecentBackup judge_tested(RecentBackup result, const Verification& test) {
   return result;
 }
 
+// Only a complete look shows that a recent backup is missing. `found` nullopt: no backup was.
+RecentBackup despite_unread(const std::string& unread, std::optional<RecentBackup> found = {}) {
+  if (!found)
+    return {RecentOutcome::kUnknown,
+            fmt::format("It is unknown whether there is a valid backup: {}.", unread)};
+  if (unread.empty() || found->outcome == RecentOutcome::kOk) return *std::move(found);
+  found->outcome = RecentOutcome::kUnknown;
+  found->summary += fmt::format(" There may be a newer backup: {}.", unread);
+  return *std::move(found);
+}
+
 RecentBackup judge_own_backups(const BackupsPage& page, Duration max_age, WallTime now) {
   const auto backups = restore_candidates(page.backups);
+  if (backups.empty() && !page.unread.empty()) return despite_unread(page.unread);
   if (backups.empty()) return {.summary = fmt::format("There is no backup in {}.", page.location)};
   const auto judge = [&](const BackupRecord& backup) {
     return judge_tested(judge_recency(backup.name, backup.taken_at, max_age, now),
@@ -48,7 +60,7 @@ RecentBackup judge_own_backups(const BackupsPage& page, Duration max_age, WallTi
   };
   const auto good = std::ranges::find_if(backups, &BackupRecord::is_good);
   if (good != backups.end() && judge(*good).outcome == RecentOutcome::kOk) return judge(*good);
-  return judge(backups.front());
+  return despite_unread(page.unread, judge(backups.front()));
 }
 
 RecentBackup judge_watched_backups(const WatchedBackups& watched, Duration max_age, WallTime now,
@@ -57,12 +69,14 @@ RecentBackup judge_watched_backups(const WatchedBackups& watched, Duration max_a
   if (!watched.is_scanned)
     return {RecentOutcome::kUnknown,
             fmt::format("{} has not been scanned yet.", watched.directory)};
+  if (!newest.last && !newest.unread.empty()) return despite_unread(newest.unread);
   if (!newest.last)
     return {.summary = fmt::format("There is no valid backup: {}.", newest.trouble)};
   auto result = judge_recency(newest.source, *newest.last, max_age, now);
   if (result.outcome != RecentOutcome::kOk) {
-    if (!newest.trouble.empty()) result.summary += fmt::format(" {}.", newest.trouble);
-    return result;
+    if (!newest.trouble.empty() && newest.trouble != newest.unread)
+      result.summary += fmt::format(" {}.", newest.trouble);
+    return despite_unread(newest.unread, std::move(result));
   }
   if (test) return judge_tested(std::move(result), *test);
   result.outcome = RecentOutcome::kUnknown;

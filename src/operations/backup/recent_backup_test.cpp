@@ -56,5 +56,31 @@ TEST(RecentBackup, OfAnotherProgramNeedsTheSameProof) {
   }
 }
 
+TEST(RecentBackup, IsMissingOnlyAfterACompleteLook) {
+  using Outcome = RecentBackup::Outcome;
+  const struct {
+    std::optional<int> hours;
+    Outcome outcome;
+    const char* says;
+  } table[] = {{1, Outcome::kOk, "has passed"},
+               {40, Outcome::kUnknown, "There may be a newer backup: x is refused."},
+               {std::nullopt, Outcome::kUnknown, "whether there is a valid backup: x is refused."}};
+  for (const auto& row : table) {
+    BackupsPage own{.location = "/b", .unread = "x is refused"};
+    BackupsPage others{.watched = WatchedBackups{"/d", true}};
+    others.watched->newest.unread = own.unread;
+    if (row.hours) {
+      own.backups = {test::record(*row.hours, Verification::State::kRestored)};
+      others.watched->newest.last = own.backups[0].taken_at;
+    }
+    for (const auto& page : {own, others}) {
+      const auto found = find_recent_backup(page, kRecentBackup, test::kNow,
+                                            Verification{Verification::State::kRestored});
+      EXPECT_EQ(found.outcome, row.outcome) << row.says;
+      EXPECT_THAT(found.summary, testing::HasSubstr(row.says));
+    }
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::backup

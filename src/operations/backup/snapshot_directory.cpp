@@ -30,6 +30,19 @@ bool is_unfinished(const std::string& name) {
   return name.starts_with('.') || name.ends_with(".tmp") || name.find(".part") != std::string::npos;
 }
 
+bool is_missing(const fs::path& directory) {
+  std::error_code unknown;
+  return !fs::exists(directory, unknown) && !unknown;
+}
+
+// For a file that may still be written. Empty: it is the log or the record of a backup job.
+std::string why_not_read_yet(const fs::path& file) {
+  const auto ending = file.extension();
+  if (ending == ".log" || ending == ".txt" || ending == ".json") return {};
+  return fmt::format("{} is read only when it has not changed for {} s", file.string(),
+                     kUnchangedFor.count());
+}
+
 WallTime to_wall_time(fs::file_time_type changed) {
   return std::chrono::time_point_cast<WallTime::duration>(std::chrono::file_clock::to_sys(changed));
 }
@@ -124,6 +137,7 @@ model::BackupFacts SnapshotDirectory::scan(WallTime now, const RevisionHistory& 
   model::BackupFacts facts;
   if (!listing.is_readable) {
     facts.trouble = listing.trouble;
+    if (!is_missing(path_)) facts.unread = listing.trouble;
     if (!last_valid_) last_valid_ = now;
     facts.none_since = last_valid_;
     return last_result_ = facts;
@@ -135,7 +149,10 @@ model::BackupFacts SnapshotDirectory::scan(WallTime now, const RevisionHistory& 
   MissingSince missing;
   int reads = 0;
   for (const auto& file : listing.files) {
-    if (now - file.changed < kUnchangedFor) continue;
+    if (now - file.changed < kUnchangedFor) {
+      if (facts.unread.empty()) facts.unread = why_not_read_yet(file.path);
+      continue;
+    }
     if (!newest.needs(file.changed)) break;
     const auto* const verified = verify(file, reads);
     if (verified == nullptr && newest.found()) break;
@@ -151,6 +168,7 @@ model::BackupFacts SnapshotDirectory::scan(WallTime now, const RevisionHistory& 
       missing.oldest_damaged = file.changed;
     } else if (!missing.newest_unchecked) {
       missing.newest_unchecked = file.changed;
+      facts.unread = fault;
     }
     if (facts.trouble.empty()) facts.trouble = fault;
   }
@@ -158,10 +176,11 @@ model::BackupFacts SnapshotDirectory::scan(WallTime now, const RevisionHistory& 
     facts.last = found->time;
     facts.source = found->snapshot.path;
   }
+  if (facts.unread.empty()) facts.unread = listing.trouble;
   if (facts.trouble.empty()) facts.trouble = newest.trouble();
   if (facts.trouble.empty()) facts.trouble = listing.trouble;
   if (!facts.last && facts.trouble.empty())
-    facts.trouble = path_.string() + " contains no snapshot";
+    facts.trouble = facts.unread.empty() ? path_.string() + " contains no snapshot" : facts.unread;
   if (facts.last) last_valid_ = facts.last;
   if (!last_valid_) last_valid_ = newest.outdated_since().value_or(missing.time(path_, now));
   if (!facts.last) facts.none_since = last_valid_;

@@ -81,7 +81,8 @@ std::vector<alert::Finding> find_unverified(const backup::BackupsPage& page,
                                  : why));
   const auto good = std::ranges::find_if(page.backups, &backup::BackupRecord::is_good);
   finding.detail = good == page.backups.end()
-                       ? "No stored backup has passed a test restore."
+                       ? fmt::format("No {} backup has passed a test restore.",
+                                     page.unread.empty() ? "stored" : "readable")
                        : fmt::format("The last backup that passed a test restore is from {}.",
                                      to_rfc3339(good->taken_at));
   return {finding};

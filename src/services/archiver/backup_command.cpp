@@ -112,6 +112,8 @@ void read_storage_facts(const std::string& text, backup::BackupsPage& page) {
         .keeps_deleted = disk.value("keeps_deleted", false)};
   }
   page.deleted = json.value("deleted", std::set<std::string>());
+  const auto unread = json.value("unread", nlohmann::json());
+  page.unread = unread.is_string() ? unread.get<std::string>() : std::string();
   page.changes = backup::parse_change_log_status(json.value("changes", nlohmann::json()).dump())
                      .value_or(backup::ChangeLogStatus());
 }

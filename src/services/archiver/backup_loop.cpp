@@ -148,6 +148,8 @@ std::string BackupLoop::page(const std::string& cluster, WallTime now) const {
   if (found == clusters_.end()) return {};
   auto shown = live_page(found->second, now);
   shown.watched = tracker_.watched(cluster);
+  if (host_.settings().is_configured() && shown.location.empty() && shown.unread.empty())
+    shown.unread = "the monitor has not listed its backups yet";
   const auto* const access = host_.access(cluster);
   if (access != nullptr && !shown.backups.empty()) {
     const auto loss = host_.loss(cluster);
@@ -382,6 +384,7 @@ Task<Result<void>> BackupLoop::read_backups(std::string name) {
   auto records = output ? records_in(*output) : output.error();
   if (!records) {
     cluster.page.last_error = std::string(kListingFailed) + records.error().message;
+    cluster.page.unread = "the backups cannot be listed: " + records.error().message;
     publish(name, cluster);
     co_return Error{records.error().code, cluster.page.last_error};
   }
@@ -421,7 +424,8 @@ void BackupLoop::take_inventory(const std::string& name, Cluster& cluster) {
                              .host = settings.directory.empty() ? "" : os::host_name(),
                              .follows_backup = std::exchange(cluster.may_have_fewer, false),
                              .keep_count = settings.keep_count,
-                             .deleted = cluster.page.deleted};
+                             .deleted = cluster.page.deleted,
+                             .unread = cluster.page.unread};
   for (const auto& backup : cluster.page.backups) listing.names.insert(backup.name);
   const auto before = cluster.inventory;
   cluster.inventory.add(std::move(listing), SystemClock{}.now().wall);
@@ -577,6 +581,7 @@ Task<BackupLoop::Output> BackupLoop::run(std::string name, std::string subcomman
 
 void BackupLoop::publish(const std::string& name, const Cluster& cluster) {
   auto facts = summarize(cluster.page.backups, cluster.page.location);
+  facts.unread = cluster.page.unread;
   if (!cluster.page.last_error.empty())
     facts.trouble = "the last backup failed: " + cluster.page.last_error;
   // A failed backup does not say that the changes since the last one are not stored either.

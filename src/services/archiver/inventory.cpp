@@ -80,10 +80,18 @@ void Inventory::add(Listing listing, WallTime now) {
 std::optional<alert::Finding> Inventory::finding(const std::string& cluster) const {
   if (missing_.empty()) return std::nullopt;
   const bool is_one = missing_.size() == 1;
-  alert::Finding finding{.summary = printable_line(fmt::format(
-                             "{} backup{} of {} {} vanished from {}.", missing_.size(),
-                             is_one ? "" : "s", cluster, is_one ? "has" : "have", last_.location))};
-  finding.value = static_cast<double>(missing_.size());
+  const auto backups =
+      fmt::format("{} backup{} of {}", missing_.size(), is_one ? "" : "s", cluster);
+  alert::Finding finding{.value = static_cast<double>(missing_.size())};
+  if (!last_.unread.empty()) {
+    finding.summary =
+        printable_line(fmt::format("{} can no longer be listed in {}.", backups, last_.location));
+    finding.detail = printable_line(fmt::format("The newest was {}. The files may still exist: {}.",
+                                                *missing_.rbegin(), last_.unread));
+    return finding;
+  }
+  finding.summary = printable_line(
+      fmt::format("{} {} vanished from {}.", backups, is_one ? "has" : "have", last_.location));
   finding.detail = printable_line(fmt::format(
       "The newest was {}. New backups are still written there{}.", *missing_.rbegin(),
       last_.host.empty() ? "" : ", which is another disk if a volume is no longer mounted"));

@@ -65,6 +65,16 @@ TEST(Inventory, BackupsThatTheProgramHasDeletedAreNotMissing) {
   EXPECT_FALSE(inventory.finding("prod"));
 }
 
+TEST(Inventory, BackupsWithUnreadableRecordsHaveNotVanished) {
+  Inventory inventory;
+  inventory.add({.location = "/b", .names = {"a", "b"}}, {});
+  inventory.add({.location = "/b", .unread = "cannot read the record b.json"}, {});
+  const auto finding = inventory.finding("prod").value();
+  EXPECT_EQ(finding.summary, "2 backups of prod can no longer be listed in /b.");
+  EXPECT_EQ(finding.detail,
+            "The newest was b. The files may still exist: cannot read the record b.json.");
+}
+
 TEST(Inventory, AStandbyMayHaveAnotherDirectoryAtTheSamePath) {
   auto inventory = Inventory::parse("not an inventory");
   inventory.add({.location = "/backups", .host = "one", .names = {"a"}}, {});

@@ -5,6 +5,7 @@
 
 #include "alert/rules/declare.hpp"
 #include "alert/rules/reported.hpp"
+#include "base/printable_text.hpp"
 
 namespace etcdmon::alert {
 
@@ -23,6 +24,12 @@ void backup_age(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Read
 
 void say_backup_age(const Breach& breach, Finding& out) {
   const auto age = human_duration(duration<double>(breach.value));
+  if (const auto unread = breach.input.unread_backups; !unread.empty()) {
+    out.summary =
+        fmt::format("No valid backup of {} from the last {} was found.", breach.cluster(), age);
+    out.detail = printable_line(fmt::format("There may be one: {}.", unread));
+    return;
+  }
   if (!breach.input.last_backup) {
     out.summary =
         fmt::format("There has been no valid backup of {} for {}.", breach.cluster(), age);

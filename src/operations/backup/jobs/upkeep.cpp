@@ -114,7 +114,8 @@ Result<BackupsPage> read_page(Archive& archive) {
                      .backups = backups,
                      .changes = std::move(log),
                      .volume = std::move(volume),
-                     .deleted = std::move(deleted)};
+                     .deleted = std::move(deleted),
+                     .unread = archive.describe_unreadable_records()};
 }
 
 Result<Deletion> delete_expired(Archive& archive, WallTime now, const Uptime& uptime) {

@@ -152,6 +152,7 @@ Result<snapshot::MappedFile> map_named_backup(const BackupLookup& lookup, const 
     ETCDMON_TRY(const auto backups, archive.list_backups());
     const auto found = std::ranges::find(backups, name, &backup::BackupRecord::name);
     if (found != backups.end()) return map_stored(archive, *found);
+    archive.warn_about_unreadable_records();
   }
   return missing("no backup has this name: `etcd-monitor backup list` prints the names");
 }
@@ -290,6 +291,9 @@ class ConfiguredMonitor final : public recovery::MonitorData {
                                   listing == recovery::Listing::kOptional ? 2 : 5);
     recovery::StoredFiles files{.cluster = open.job.options().identity};
     ETCDMON_TRY(files.backups, open.list_backups(listing));
+    files.has_unread_records = !open.archive.describe_unreadable_records().empty();
+    if (files.has_unread_records && !std::exchange(has_named_records_, true))
+      open.archive.warn_about_unreadable_records();
     ETCDMON_TRY(files.segments, interruptibly([&open] { return open.archive.list_segments(); }));
     if (!files.segments.empty()) {
       const auto scratch = scratch_for_ctl(open.archive);
@@ -327,6 +331,7 @@ class ConfiguredMonitor final : public recovery::MonitorData {
   std::string flags_;
   mutable std::optional<OpenArchive> archive_;
   mutable bool has_warned_ = false;
+  mutable bool has_named_records_ = false;
 };
 
 }  // namespace

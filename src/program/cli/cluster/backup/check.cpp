@@ -83,6 +83,7 @@ Result<RecentBackup> check_storage(const BackupRequest& request, backup::Job& jo
     ETCDMON_TRY(auto archive, backup::Archive::open(job));
     page.location = archive.location();
     ETCDMON_TRY(page.backups, archive.list_own_backups({}));
+    page.unread = archive.describe_unreadable_records();
   }
   const auto judge = [&](const std::optional<backup::Verification>& test) {
     return find_recent_backup(page, request.max_age, SystemClock{}.now().wall, test);

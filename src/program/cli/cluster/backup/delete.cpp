@@ -18,6 +18,7 @@ namespace {
 
 Result<backup::DeletionPlan> read_deletion_plan(backup::Archive& archive, const std::string& name) {
   ETCDMON_TRY(const auto catalogue, archive.read_catalogue(name));
+  archive.warn_about_unreadable_records();
   if (const auto one = catalogue.require_one_cluster(); !one) return one.error();
   return backup::plan_deletion(catalogue.files(), name);
 }

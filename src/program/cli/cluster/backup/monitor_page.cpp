@@ -16,7 +16,10 @@ Result<MonitorPage> ask_for_backups(const MonitorClient& monitor, const std::str
   // Its list is then that of an earlier time.
   if (answer.last_error.starts_with(archiver::kListingFailed))
     return Error{ErrorCode::kUnavailable, "the monitor failed at " + answer.last_error};
-  MonitorPage result{.page = {.cluster = cluster, .location = answer.location}};
+  if (answer.location.empty() && !answer.unread.empty())
+    return Error{ErrorCode::kUnavailable, answer.unread};
+  MonitorPage result{
+      .page = {.cluster = cluster, .location = answer.location, .unread = answer.unread}};
   result.document = answer.document();
   auto& page = result.page;
   auto records = archiver::records_in(result.document.dump());
@@ -29,6 +32,7 @@ Result<MonitorPage> ask_for_backups(const MonitorClient& monitor, const std::str
     page.watched->newest.last = watched.taken_at;
     page.watched->newest.source = watched.file;
     page.watched->newest.trouble = watched.trouble;
+    page.watched->newest.unread = watched.unread;
   }
   return result;
 }

@@ -93,8 +93,9 @@ std::string keys_of(const BackupRecord& backup) {
 }
 
 void print_backups(const backup::BackupsPage& page, WallTime now) {
-  fmt::print("{}: {} backup{} in {}\n", page.cluster, page.backups.size(),
-             page.backups.size() == 1 ? "" : "s", page.location);
+  fmt::print("{}: {} {}backup{} in {}\n", page.cluster, page.backups.size(),
+             page.unread.empty() ? "" : "readable ", page.backups.size() == 1 ? "" : "s",
+             page.location);
   if (page.backups.empty()) return;
   fmt::print("  {}\n\n", objectives_text(page, now));
   std::vector<std::vector<std::string>> rows{

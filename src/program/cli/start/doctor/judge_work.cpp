@@ -237,6 +237,8 @@ Finding judge_watched_backups(const openapi::Backups& page, const openapi::Rules
   }
   const char* const fix =
       "Check the job that saves the snapshots, and `clusters[].backup_directory`.";
+  if (!watched.taken_at && !watched.unread.empty())
+    return failed(fmt::format("No valid backup was found: {}.", watched.unread), fix);
   if (!watched.taken_at)
     return failed(fmt::format("There is no valid backup: {}.", watched.trouble), fix);
   std::chrono::duration<double> limit = backup::kRecentBackup;
