@@ -147,6 +147,16 @@ TEST_F(AlertStories, AFolderWithoutAValidSnapshotIsNoBackup) {
             "There has been no valid backup of prod for 40 h.");
 }
 
+TEST_F(AlertStories, AFileThatCannotBeReadMayBeABackup) {
+  std::filesystem::create_directories(dir_.file("backups"));
+  dir_.write("backups/etcd.db.age", "age-encryption.org/v1");
+  const auto now = std::filesystem::file_time_type::clock::now();
+  std::filesystem::last_write_time(dir_.file("backups/etcd.db.age"), now - 40h);
+  Monitor monitor({.flags = {"--config=" + config()}});
+  EXPECT_EQ(firing(monitor, "BackupAge", "")["summary"],
+            "No valid backup of prod from the last 40 h was found.");
+}
+
 TEST_F(AlertStories, AcknowledgementsAndSilencesSurviveARestart) {
   std::string id;
   {

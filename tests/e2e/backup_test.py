@@ -326,13 +326,21 @@ class BadDays(BackupCase):
         newest = self.backup_json("now", "--no-verify")
         (self.backups / f"{newest['name']}.json").write_text("{")
         for code, *arguments in ((0, "list"), (0, "verify"), (0, "restore-plan"), (0, "fetch", f"--file={self.folder / 'copy.db'}"),
-                                 (1, "extract", f"--rev={newest['revision']}", f"--file={self.folder / 'extracted.db'}")):
+                                 (1, "extract", f"--rev={newest['revision']}", f"--file={self.folder / 'extracted.db'}"),
+                                 (2, "check", "--max-age=1ms"), (1, "delete", newest["name"], "--yes")):
             with self.subTest(arguments[0]):
                 done = self.backup(*arguments)
                 self.assertEqual(done.returncode, code, done.stderr)
                 self.assertEqual(done.stderr.count(f"cannot read the record {newest['name']}.json"), 1, done.stderr)
         by_path = self.backup_json("restore-plan", str(self.backups / newest["name"]))
         self.assertEqual(by_path["backup"]["revision"], newest["revision"])
+        self.assertIn(newest["name"], self.backup_json("list")["unread"])
+        self.cluster.ctl("put", "a", "2")
+        self.cluster.ctl("compaction", str(newest["revision"] + 1))
+        for source, says in ((f"--at=r{newest['revision']}", "some of the monitor's files cannot be read"), (f"--file={newest['name']}", "")):
+            done = subprocess.run([MONITOR, "ctl", f"--config={self.config}", "get", "a", source], capture_output=True, text=True)
+            self.assertEqual(done.stderr.count(f"cannot read the record {newest['name']}.json"), 1, done.stderr)
+            self.assertIn(says, done.stderr)
 
     def test_files_of_others_stay(self) -> None:
         self.start_cluster(1)

@@ -455,6 +455,30 @@ class Undelete(CtlCase):
                 self.ctl("undelete", "namespace/shop", f"--deletion={ended}", "--yes", code=code, says="when its deletion began" * code)
                 self.assertEqual(self.contents(), encrypted("first", "/registry/namespaces/default") if code else before)
 
+    def test_the_sizes_of_an_encrypted_namespace_show_its_mark(self) -> None:
+        account, pod = "/registry/serviceaccounts/shop/default", "/registry/pods/shop/web"
+        def write(size: int, *keys: str) -> None:
+            self.put(dict.fromkeys(keys, "k8s:enc:aescbc:v1:key1:" + os.urandom(size // 2).hex()))
+        # The sizes of the namespace: after users' edits, and from its mark on.
+        for edits, terminating, code in (([], [320, 1600], 0), ([448], [448, 1728, 1728], 0), ([1200, 1104], [1120, 1072, 2400], 0),
+                                         ([304], [320, 1600], 1), ([], [320, 400], 1)):
+            with self.subTest(edits=edits, terminating=terminating):
+                self.clear()
+                write(304, "/registry/namespaces/default", NAMESPACE)
+                write(100, account, SECRET, pod)
+                for size in edits:
+                    write(size, NAMESPACE)
+                write(100, SECRET)
+                before = self.contents()
+                for size in terminating:
+                    write(size, NAMESPACE)
+                    write(100, pod)
+                self.delete(pod, account)
+                write(terminating[-1], NAMESPACE)
+                ended = self.delete(SECRET, NAMESPACE)
+                self.ctl("undelete", "namespace/shop", f"--deletion={ended}", "--yes", code=code, says="when its deletion began" * code)
+                self.assertEqual(self.contents(), {key: value for key, value in before.items() if code == 0 or "shop" not in key})
+
     def test_names_lost_volumes(self) -> None:
         self.put(OTHERS | SHOP)
         self.delete_shop()
@@ -1175,6 +1199,39 @@ class BusyCluster(CtlCase):
         self.compact()
         self.ctl("undelete", "/a/", says="From the file that was saved")
         self.assertEqual([self.contents()[key] for key in ("/a/k1", "/a/k2")], ["last", "first"])
+
+    def test_a_revision_needs_no_earlier_changes(self) -> None:
+        self.put(OTHERS | SHOP | {key: "first" for key in ("/e/k1", "/e/k2", "/f", "/f1")})
+        self.delete("/f")
+        self.write_others()
+        good = self.put({"/e/k1": "good"})
+        self.put({"/e/k1": "bad", "/e/new": "", "/f1": "second", SECRET: stored("Secret", "other")})
+        self.delete("/e/k2")
+        self.save()
+        for words in (["get", "/e/", "--prefix"], ["get", "/e/k2"], ["get", "secret/login", "-n", "shop"], ["diff", "/e/"]):
+            code = int(words[0] == "diff")
+            sent = self.sent_bytes()
+            state = subprocess.run(self.command(*words, f"--at=r{good}"), env=self.environment, capture_output=True, text=True)
+            self.assertLess(self.sent_bytes() - sent, 100_000, words)
+            from_file = subprocess.run(self.command(*words, "--file=saved.db", f"--rev={good}"), cwd=self.folder, env=self.environment, capture_output=True, text=True)
+            self.assertTrue(state.stdout, state.stderr)
+            self.assertEqual((state.returncode, state.stdout), (code, from_file.stdout), words)
+        self.ctl("revert", "/f", f"--to=r{good}", "--yes", code=1, says="no key matches")
+        self.ctl("revert", "/e/", f"--to=r{good}", "--yes")
+        self.assertEqual([self.contents()[key] for key in ("/e/k1", "/e/k2", "/f1")], ["good", "first", "second"])
+
+    def test_diff_reads_the_pages_that_the_file_suggests(self) -> None:
+        large = "x" * 600_000
+        for first in range(0, 4_100, 100):
+            self.put({f"/g/a{number:04}": "" for number in range(first, first + 100)})
+        for name in "bcdefg":
+            self.put({f"/g/{name}": large})
+        self.save()
+        self.delete("/g/d", "/g/e", "/g/a4000")
+        for key in ("/g/a3999+", "/g/b", "/g/e+", "/g/f", "/g/z", "/h"):
+            self.put({key: "changed"})
+        lines = [line.split()[:2] for line in self.ctl("diff", "/g/", "--file=saved.db", code=1).splitlines() if line[:3] in ('+ "', '- "', '~ "')]
+        self.assertEqual(" ".join(sign + key[4:-1] for sign, key in lines), "+a3999+ -a4000 ~b -d -e +e+ ~f +z")
 
     def test_objects(self) -> None:
         slow, release = "/registry/configmaps/default/slow", "/registry/secrets/default/sh.helm.release.v1.web.v1"

@@ -177,6 +177,26 @@ TEST_F(SnapshotDirectoryTest, ContinuesAfterManyDamagedSnapshots) {
   EXPECT_EQ(scan().source, dir_.file("good.db"));
 }
 
+TEST_F(SnapshotDirectoryTest, SaysWhatItHasNotRead) {
+  const struct {
+    const char* name;
+    std::string content;
+    std::chrono::hours age;
+    bool is_unread;
+  } table[] = {{"just-written.db", snapshot(), 0h, true},
+               {"etcd.db.age", "age-encryption.org/v1", 1h, true},
+               {"damaged.db", "bad", 1h, false},
+               {"cron.log", "started", 0h, false}};
+  for (const auto& row : table) {
+    write(row.name, row.content, row.age);
+    const auto found = scan();
+    EXPECT_EQ(found.unread.find(row.name) != std::string::npos, row.is_unread) << found.unread;
+    EXPECT_EQ(found.trouble == found.unread, row.is_unread) << found.trouble;
+    std::filesystem::remove(dir_.file(row.name));
+  }
+  EXPECT_THAT(SnapshotDirectory(dir_.file("missing")).scan(now_).unread, IsEmpty());
+}
+
 TEST_F(SnapshotDirectoryTest, SaysSinceWhenThereIsNone) {
   set_age(".", 40h);
   SnapshotDirectory empty(dir_.path());

@@ -12,26 +12,39 @@ from pathlib import Path
 from deployments.kubeadm import Kubeadm
 from rig import versions
 from rig.host import run
+from rig.kubernetes.control_plane import PKI
+from rig.waiting import require
 from undelete_test import CELL, CTL, IN_NAMESPACES, OF_CLUSTER, OF_SHOP, ShopCase, start_kubernetes
 
 
+CONFIG = {"clusters": [{"name": "prod", "endpoints": ["https://127.0.0.1:2379"], "tls": {
+              "ca_file": f"{PKI}/etcd/ca.crt", "cert_file": f"{PKI}/etcd/healthcheck-client.crt", "key_file": f"{PKI}/etcd/healthcheck-client.key"}}],
+          "storage": {"directory": "/var/tmp/monitor"}, "api": {"anonymous_role": "admin"}}
+
+
 class Encrypted(ShopCase):
-    def test_it_returns_only_from_a_given_revision(self):
+    def command_in_alert(self):
+        alerts = json.loads(self.node.run("etcd-monitor api /api/v1/alerts"))["alerts"]
+        return next((each["next"]["command"] for each in alerts if each["rule"] == "NamespaceDeleted"), None)
+
+    def test_the_command_in_the_alert_brings_it_back(self):
         folder = Path(tempfile.mkdtemp())
         run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
         node = self.node = start_kubernetes(folder, encrypted="*.*")
+        node.write("/etc/monitor.yaml", json.dumps(CONFIG))
+        node.spawn("etcd-monitor", "--config=/etc/monitor.yaml")
         node.run("kubectl apply -f -; kubectl wait --for=condition=Established crd/widgets.example.com --timeout=100s", stdin=OF_CLUSTER)
-        node.run("kubectl -n shop apply -f -; kubectl label namespace shop team=web", stdin=OF_SHOP)
+        node.run("kubectl -n shop apply -f -", stdin=OF_SHOP)
         self.wait_for_start(1)
+        # No creation separates this write from the one that marks the namespace, and from its controller's report about the pod.
+        node.run("kubectl label namespace shop team=web")
         before = self.objects()
-        revision = json.loads(node.run(f"{CTL} get / -w json"))["header"]["revision"]
         node.run("kubectl delete namespace shop --timeout=200s", timeout=220)
-        self.assertIn("encrypted with", node.run(f"{CTL} history namespace/shop -A"))
-        # The alert has the revision at which the key was deleted.
-        deleted = json.loads(node.run(f"{CTL} history namespace/shop -A -w json").splitlines()[-1])
-        # Kubernetes wrote the namespace twice before it was empty, and the first write may have been a user's.
-        self.assertIn("when its deletion began", node.run(f"! {CTL} undelete namespace/shop --deletion={deleted['revision']} --yes 2>&1"))
-        print(node.run(f"{CTL} undelete namespace/shop --rev={revision} --yes 2>&1"), flush=True)
+        history = node.run(f"{CTL} history namespace/shop -A")
+        self.assertIn("encrypted with", history)
+        require(self.command_in_alert, 60, "the alert")
+        print(history, self.command_in_alert(), flush=True)
+        print(node.run(f"{self.command_in_alert()} --yes 2>&1"), flush=True)
         self.wait_for_start(2)
         self.assertEqual(self.objects(), before)
         self.assertEqual(node.run("kubectl get namespace shop -o jsonpath={.status.phase}/{.metadata.labels.team}"), "Active/web")

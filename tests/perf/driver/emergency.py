@@ -141,6 +141,15 @@ def measure_busy(section: Section, busy: etcds.Cluster, quiet: etcds.Cluster, wr
     after = f"after {writes:,} other writes, time ÷ that on a quiet cluster"
     add_ratio(section, f"`ctl undelete` of 10 keys {after}", 2, rounds, lambda: small_undos(busy, 1)[0], lambda: small_undos(quiet, 1)[0])
 
+    def after_overwrite(cluster: etcds.Cluster, command: str) -> float:
+        put_all(cluster, [("/settings/mode", "good")])
+        good = json.loads(cluster.ctl("get", "x", "-w=json"))["header"]["revision"]
+        put_all(cluster, [("/settings/mode", "bad")])
+        with scratch() as home:
+            return cost_of(ours(cluster, *f"{command}=r{good}".split(), "/settings/mode"), HOME=str(home), XDG_STATE_HOME=str(home)).seconds
+    for command in ("get --at", "revert --yes --to"):
+        add_pairs(section, f"`ctl {command}` of one key {after}", 2, [(after_overwrite(busy, command), after_overwrite(quiet, command)) for _ in range(rounds)])
+
     def one_object(cluster: etcds.Cluster, number: int) -> float:
         with scratch() as home:
             return undo(cluster, f"/registry/example.com/widgets/shop/w{number}", Path(home), f"widget.example.com/w{number} -n shop")
