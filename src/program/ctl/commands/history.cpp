@@ -227,15 +227,16 @@ recovery::Need need_for_versions(const recovery::KeyTarget& target,
 }
 
 // They follow the stored ones.
-void print_live_versions(const recovery::LiveVersions& live, HistoryLines& lines) {
-  if (lines.exists() && !live.oldest) {
+void print_live_versions(const recovery::LiveVersions& live, const std::string& key,
+                         HistoryLines& lines) {
+  if (lines.exists() && !live.existed_at_compaction()) {
     lines.set_deleted();
     Terminal::note(fmt::format("The key was deleted at an unknown revision between {} and {}.",
                                lines.revision(), live.compact_revision));
   }
   lines.set_source({.compact_revision = live.compact_revision});
-  if (live.oldest) lines.print(*live.oldest, false);
-  for (const auto& change : live.changes) lines.print(change, change.version() == 0);
+  for (const auto& each : live.versions)
+    lines.print(to_key_value(each.entry_of(key)), each.version == 0);
 }
 
 // What the timelines from before a restore have.
@@ -266,7 +267,7 @@ Task<Result<std::int64_t>> print_key_history(recovery::HistoryReader& reader,
   const auto done = print_stored_history(**history, target.word, end, file == nullptr, lines);
   if (!done) co_return done.error();
   if (live == nullptr) co_return file ? file->log.compact_revision() : 0;
-  print_live_versions(*live, lines);
+  print_live_versions(*live, target.word, lines);
   if (live->failure) co_return *live->failure;
   co_return live->compact_revision;
 }

@@ -4,22 +4,39 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "etcd/member_connections.hpp"
-#include "wire/rpc.pb.h"
+#include "snapshot/key_log.hpp"
 
 namespace etcdmon::recovery {
 
-struct LiveVersions {
-  std::int64_t compact_revision = 0;       ///< 0: the cluster was never compacted
-  std::optional<wire::KeyValue> oldest{};  ///< the key at that revision, if it existed
-  std::vector<wire::KeyValue> changes{};   ///< since then; a version of 0 is a deletion
-  std::optional<Error> failure{};          ///< why later changes are missing
+struct LiveVersion {
+  std::string value{};
+  std::int64_t revision = 0;
+  std::int64_t create_revision = 0;
+  std::int64_t version = 0;  ///< 0: a deletion
+  std::int64_t lease = 0;
 
+  /// Lifetime: has views of `key` and of this object.
+  snapshot::KeyEntry entry_of(std::string_view key) const {
+    return {key, value, revision, create_revision, version, lease, version == 0};
+  }
+};
+
+struct LiveVersions {
+  std::int64_t compact_revision = 0;  ///< 0: the cluster was never compacted
+  /// The oldest first, beginning with the one at `compact_revision` if the key existed then.
+  std::vector<LiveVersion> versions{};
+  std::optional<Error> failure{};  ///< why later ones are missing
+
+  bool existed_at_compaction() const {
+    return !versions.empty() && versions.front().revision <= compact_revision;
+  }
   /// Only other sources have the versions before this revision.
   std::int64_t first_revision() const {
-    return oldest ? oldest->mod_revision() : compact_revision + 1;
+    return existed_at_compaction() ? versions.front().revision : compact_revision + 1;
   }
 };
 
