@@ -59,8 +59,10 @@ void PacedPages::request(const std::shared_ptr<Part>& part) {
 
 Task<Result<wire::RangeResponse>> PacedPages::next(ReadThrottle& throttle) {
   const auto part = parts_.front();
+  const bool was_ahead = part->requested.has_value();
   request(part);
   if (parts_.size() > 1 && !source_.needs_pauses) request(parts_[1]);
+  source_.has_two_pages = was_ahead || (parts_.size() > 1 && parts_[1]->requested);
   co_await part->has_page.wait();
   const auto requested = *std::exchange(part->requested, std::nullopt);
   if (!part->page) co_return part->page.error();

@@ -74,7 +74,9 @@ double ReadPace::seconds_late(const Page& page) {
                       static_cast<double>(page.bytes) / kBytesLikeOneKey;
   const double per_key = seconds_for(page) / keys;
   best_seconds_per_key_ = std::min(per_key, best_seconds_per_key_.value_or(per_key));
-  return std::max(0.0, per_key - kUsualSlowdown * *best_seconds_per_key_) * keys;
+  // Waiting for the command's own other page is no sign of load.
+  const double usual = kUsualSlowdown * (page.was_one_of_two ? 2 : 1) * *best_seconds_per_key_;
+  return std::max(0.0, per_key - usual) * keys;
 }
 
 }  // namespace etcdmon::ctl

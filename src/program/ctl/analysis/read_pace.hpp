@@ -25,6 +25,7 @@ class ReadPace {
     std::int64_t revision = 0;  ///< the member's current one
     SteadyTime requested{};
     SteadyTime received{};
+    bool was_one_of_two = false;  ///< the member had another page to work on
   };
   Duration pause_after(const Page& page);
 

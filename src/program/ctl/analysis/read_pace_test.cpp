@@ -1,6 +1,7 @@
 #include "ctl/analysis/read_pace.hpp"
 
 #include <chrono>
+#include <tuple>
 
 #include <gtest/gtest.h>
 
@@ -103,6 +104,20 @@ TEST(ReadPace, AMemberThatLagsAfterAFailoverIsNotBusy) {
   member.read(3);
   member.revision -= 500;
   EXPECT_EQ(member.read(3), 0);
+}
+
+TEST(ReadPace, TwoPagesAtOnceMayTakeTwiceAsLong) {
+  for (const auto& [took, is_one_of_two, pauses] :
+       {std::tuple(30, false, true), {30, true, false}, {50, true, true}}) {
+    ReadPace pace;
+    const SteadyTime first = SteadyTime() + milliseconds(10);
+    pace.pause_after({.keys = 3'500, .received = first});
+    const auto pause = pace.pause_after({.keys = 3'500,
+                                         .requested = first,
+                                         .received = first + milliseconds(took),
+                                         .was_one_of_two = is_one_of_two});
+    EXPECT_EQ(pause > Duration(), pauses) << took;
+  }
 }
 
 }  // namespace

@@ -68,7 +68,8 @@ Task<> ReadThrottle::pause_after(const wire::RangeResponse& page, SteadyTime req
                                      .bytes = static_cast<std::int64_t>(page.ByteSizeLong()),
                                      .revision = page.header().revision(),
                                      .requested = requested,
-                                     .received = received});
+                                     .received = received,
+                                     .was_one_of_two = source.has_two_pages});
   }
   source.needs_pauses = next > received;
   if (source.needs_pauses) co_await async::sleep_until(next);

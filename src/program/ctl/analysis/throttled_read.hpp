@@ -24,7 +24,8 @@ Task<NamedConnection> connect_to_follower(CommandContext& context);
 struct PacedSource {
   etcd::ClusterConnection* connection = nullptr;
   ReadPace pace{};
-  bool needs_pauses = false;  ///< as its last page has shown
+  bool needs_pauses = false;   ///< as its last page has shown
+  bool has_two_pages = false;  ///< they were requested together
 };
 
 /// The pauses of one command between its pages: as --rate says, or else as each member's pace does.
