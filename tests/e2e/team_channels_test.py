@@ -106,6 +106,14 @@ class Teams(MonitorCase):
         self.assertEqual([each.body["routing_key"] for each in self.receiver.requests if "new disks" in each.text], ["key-of-search-pager"])
         self.assertEqual([each.path for each in self.receiver.requests if "can send to" in each.text], ["/shop-chat"])
 
+    def test_a_test_message_does_not_name_another_team(self):
+        self.start_monitor()
+        self.wait("the monitor", lambda: self.api("alerts/channels"))
+        self.command("alerts", "test", "search-pager")
+        self.command("api", "/api/v1/alerts/test", "--data", '{"channel": "search-pager"}')
+        triggers = [each for each in self.accepted["search-pager"] if "can send to" in each.text and each.body["event_action"] == "trigger"]
+        self.assertEqual(["shop" in each.text for each in triggers], [False, False])
+
     def test_an_open_page_moves_to_a_new_key(self):
         def events(key):
             return [each.body for each in self.receiver.requests if each.body.get("routing_key") == key and "event_action" in each.body]

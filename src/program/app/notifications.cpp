@@ -54,6 +54,11 @@ Result<void> check_transport(net::OutboundTransport& outbound) {
 
 }  // namespace
 
+std::string cluster_of_test_messages(const Settings& settings) {
+  return settings.clusters.size() == 1 ? settings.clusters.front().name
+                                       : std::string(alert::kThisMonitor);
+}
+
 Result<std::unique_ptr<Notifications>> Notifications::open(const Settings& settings,
                                                            Dependencies dependencies) {
   ETCDMON_TRY(auto routing, settings.alerts.routes());
@@ -84,7 +89,7 @@ Notifications::Notifications(const Settings& settings, Dependencies dependencies
                              alert::RoutingOptions routing)
     : parts_(std::move(dependencies)),
       alerts_(settings.alerts),
-      first_cluster_(settings.clusters.front().name),
+      tested_cluster_(cluster_of_test_messages(settings)),
       saved_(std::move(saved)),
       last_run_until_(saved_.running_until),
       shared_queue_(std::move(queue)),
@@ -319,7 +324,7 @@ Task<Result<std::vector<store::Attempt>>> Notifications::attempts(store::Attempt
 
 Task<Result<notify::TestMessageResult>> Notifications::send_test_message(std::string channel,
                                                                          Deadline deadline) {
-  return delivery_.send_test_message(std::move(channel), first_cluster_, deadline);
+  return delivery_.send_test_message(std::move(channel), tested_cluster_, deadline);
 }
 
 Task<Result<std::vector<store::DeadLetter>>> Notifications::dead_letters(std::size_t limit) {

@@ -24,6 +24,10 @@
 
 namespace etcdmon::app {
 
+/// The label `cluster` of a test message: the only cluster, or else the monitor itself. Naming one
+/// of several would tell a team about another team's cluster.
+std::string cluster_of_test_messages(const Settings& settings);
+
 /// alert engines ─► AlertNotifier ─► StateWriter ─► state.db ─► ChannelDelivery
 ///
 /// Threads:  the loop only.
@@ -86,7 +90,7 @@ class Notifications final : public interfaces::AlertService, public api::DeadLet
   void set_outcome(std::string_view incident, alert::IncidentOutcome outcome) override;
   Task<Result<void>> saved() override { return parts_.state.saved(); }
   /// After a reload.
-  void set_cluster_of_test_messages(std::string cluster) { first_cluster_ = std::move(cluster); }
+  void set_cluster_of_test_messages(std::string cluster) { tested_cluster_ = std::move(cluster); }
   Task<Result<store::AlertHistoryPage>> history(store::AlertHistoryQuery query) override;
   Task<Result<std::vector<store::Attempt>>> attempts(store::AttemptQuery query) override;
   std::vector<notify::ChannelHealth> channels() const override { return delivery_.health(); }
@@ -112,7 +116,7 @@ class Notifications final : public interfaces::AlertService, public api::DeadLet
 
   Dependencies parts_;
   AlertSettings alerts_;
-  std::string first_cluster_;
+  std::string tested_cluster_;
   SystemClock clock_;
   notify::AlertNotifier::Saved saved_;  ///< until start()
   std::optional<WallTime> last_run_until_;

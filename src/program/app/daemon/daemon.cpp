@@ -462,7 +462,7 @@ Task<Result<std::vector<std::string>>> Daemon::reload(Settings settings,
   for (const auto& name : changes.removed) co_await remove_cluster(name);
   settings_ = std::move(settings);
   digests_ = std::move(digests);
-  notifications_->set_cluster_of_test_messages(settings_.clusters.front().name);
+  notifications_->set_cluster_of_test_messages(cluster_of_test_messages(settings_));
   if (auto* const fleet = state_->fleet())
     fleet->reload(monitor_facts(settings_), settings_.storage.postgres.password);
   co_await notifications_->reload(settings_.alerts);

@@ -1,4 +1,6 @@
 // The subcommands of `alerts` for deliveries, dead letters and channels.
+#include "app/notifications.hpp"
+
 #include <algorithm>
 #include <cstdio>
 
@@ -153,8 +155,8 @@ Result<Exit> test_channel(const ChannelTestOptions& options) {
   const bool as_json = options.output.is_json();
   Loop loop(1);
   net::OutboundTransport outbound(loop.get_executor());
-  const auto notification = notify::make_test_message(channel.name, settings.clusters.front().name,
-                                                      SystemClock{}.now().wall);
+  const auto notification = notify::make_test_message(
+      channel.name, app::cluster_of_test_messages(settings), SystemClock{}.now().wall);
   if (!as_json) announce(channel, notification);
   ETCDMON_TRY(const auto trial,
               run_on(loop, notify::send_test_message(channel, settings.alerts.external_url,
