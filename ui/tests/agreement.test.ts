@@ -7,6 +7,7 @@ import type { Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { Monitor } from "../dev/cluster.mjs";
 import { expectUsable } from "./fake_pages";
+import { restartUnder } from "./logins";
 import { startWorld, type World } from "./world";
 
 const BENCHMARKS = "performance/benchmark";
@@ -99,6 +100,14 @@ test("both restore commands work, one after the other", async () => {
   await expect(type(commands.first())).rejects.toThrow("omit --scripts");
   for (const command of [commands.first(), commands.last()])
     expect(await type(command, "--initial-cluster=infra1=http://127.0.0.1:2380")).toContain("restore.sh");
+}, 180_000);
+
+test("the form for a point in time keeps its input while the monitor restarts", async () => {
+  const page = await open("c/prod-eu/backups?restore");
+  await page.getByLabel("Key or prefix").fill("/shop/", { timeout: 90_000 });
+  await restartUnder(page, world.monitor);
+  await page.waitForResponse(/v1\/backups/);
+  expect(await page.getByLabel("Key or prefix").inputValue()).toBe("/shop/");
 }, 180_000);
 
 test("a prefix that had most of the data leaves the headline when its few keys are deleted", async () => {
@@ -245,6 +254,7 @@ test.each([
 
 test("after a lost quorum, Maintenance has the Overview's step, and Keys blames etcd", async () => {
   await world.api("maintenance", { members: ["infra1"], for: "30m" });
+  const later = await world.api("maintenance", { starts_at: new Date(Date.now() + 5 * HOUR).toISOString(), for: "1h" });
   const [overview, maintenance] = [await open("c/prod-eu"), await open("c/prod-eu/maintenance")];
   const stepOn = (page: Page) => page.locator(".next > div > p").first().innerText();
   await world.cluster.kill(0);
@@ -255,6 +265,12 @@ test("after a lost quorum, Maintenance has the Overview's step, and Keys blames 
   await expect.poll(async () => (await stepOn(maintenance)) === (await stepOn(overview)), PATIENT).toBe(true);
   await maintenance.locator(".headline.critical").waitFor();
   await expectUsable(maintenance, "maintenance-without-quorum");
+
+  const incident = await open(`incidents/${(await world.api("cluster/status")).incident_id}`);
+  const scheduled = await open(`maintenance/${later.id}`);
+  await scheduled.getByText(/^Maintenance by/).waitFor();
+  await expectUsable(scheduled, "scheduled-without-quorum");
+  await expect.poll(async () => (await stepOn(incident)) === (await stepOn(overview)), PATIENT).toBe(true);
 
   const keys = await open("c/prod-eu/keys?prefix=/shop/");
   await keys.getByText("etcd has no quorum").first().waitFor();

@@ -49,7 +49,7 @@ test("a double-click sends once, also if the answer comes between its clicks", a
   await page.route("**/alerts/test", (route) => route.fulfill({ json: { delivered: true, took_ms: ++sent } }));
   const button = page.getByRole("button", { name: "Send a test" });
   await button.click();
-  await page.getByText("delivered in 1 ms").waitFor();
+  await page.getByText(/^Test at \d\d:\d\d:\d\d: delivered in 1 ms/).waitFor();
   await button.hover();
   await page.mouse.down({ clickCount: 2 });
   await page.mouse.up({ clickCount: 2 });

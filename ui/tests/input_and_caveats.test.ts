@@ -1,7 +1,7 @@
 // A page keeps what its user has typed or chosen, shows the caveats of an answer, and has a way back.
 import type { Page } from "playwright-core";
 import { expect, onTestFinished, test } from "vitest";
-import type { IncidentStory, Repairs } from "../src/data/types";
+import type { Alerts, IncidentStory, Repairs } from "../src/data/types";
 import type { Run } from "../src/judge/benchmark";
 import { incidentId } from "./fake_incidents.mjs";
 import { changeAnswers, expectUsable, fakePages } from "./fake_pages";
@@ -14,6 +14,9 @@ async function open(path: string, prepare?: (page: Page) => Promise<unknown>): P
   onTestFinished(() => page.context().close());
   return page;
 }
+
+/** As when the tab comes to the foreground. */
+const refresh = (page: Page) => page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
 
 test("only a note that begins with “To do:” is a task", async () => {
   const page = await open(INCIDENT, (page) =>
@@ -62,9 +65,40 @@ test("an acknowledgement stays open while the alerts cannot be read", async () =
   await page.getByRole("button", { name: "Acknowledge" }).click();
   await page.getByLabel("Comment").fill("on my way");
   await page.route(/v1\/alerts\?/, (route) => route.fulfill({ status: 503, json: { detail: "the disk hangs" } }));
-  await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
+  await refresh(page);
   await page.locator(".headline button", { hasText: "Try again" }).waitFor({ state: "attached" });
   expect(await page.getByLabel("Comment").inputValue()).toBe("on my way");
+});
+
+test("an acknowledgement keeps its comment when someone else is faster", async () => {
+  let acknowledgement: object | null = null;
+  const page = await open("/c/ledger", (page) =>
+    changeAnswers<{ alerts: object[] }>(page, "/api/v1/alerts", ({ alerts }) => ({
+      alerts: alerts.map((alert) => ({ ...alert, acknowledgement })),
+    })),
+  );
+  await page.getByRole("button", { name: "Acknowledge" }).click();
+  await page.getByLabel("Comment").fill("on my way");
+  acknowledgement = { by: "bob", comment: null };
+  await refresh(page);
+  await page.getByText("someone else has acknowledged the problem").waitFor();
+  expect(await page.getByLabel("Comment").inputValue()).toBe("on my way");
+  expect(await page.getByRole("button", { name: "Acknowledge" }).isDisabled()).toBe(true);
+  await expectUsable(page, "acknowledged-meanwhile");
+});
+
+test("the explanation of a log does not stay below other lines that could not be sent", async () => {
+  const page = await open("/c/prod-eu/events?log");
+  const explain = async (text: string) => {
+    await page.getByLabel("etcd log lines").fill(text);
+    await page.getByRole("button", { name: "Explain", exact: true }).click();
+  };
+  await explain("mvcc: database space exceeded");
+  await page.getByText("led to: Requests are slow.").waitFor();
+  await page.route("**/explain-log", (route) => route.abort());
+  await explain("another line");
+  await page.getByText("etcd-monitor did not respond").waitFor();
+  expect(await page.getByText("led to:").count()).toBe(0);
 });
 
 test("a silence needs a reason, and its form has its real end", async () => {
@@ -94,6 +128,22 @@ test("a benchmark that its generator limited is not green", async () => {
   await expectUsable(page, "limited-benchmark");
 });
 
+test.each([
+  ["better", 0, "Better than previous runs.", 1],
+  ["cannot say", 0, "The comparison with previous runs is inconclusive.", 0],
+  ["no difference", 40, "40 operations failed.", 0],
+])("the headline of a benchmark that is %j with %i failures", async (verdict, failed, text, greens) => {
+  const page = await open("/c/prod-eu/benchmark/5", (page) =>
+    changeAnswers<Run>(page, "/api/v1/performance/benchmark/5", ({ result }) => ({
+      verdict,
+      comparison: { verdict, before: [], values: [], remarks: [] },
+      result: result && { ...result, failed },
+    })),
+  );
+  await page.getByRole("heading", { name: text }).waitFor();
+  expect(await page.locator("h1 .sign.ok").count()).toBe(greens);
+});
+
 test("repairs can be resumed after a rejection", async () => {
   let isPaused = true;
   const until = new Date(Date.now() + 3_600_000).toISOString();
@@ -120,4 +170,31 @@ test("repairs can be resumed after a rejection", async () => {
 test("the Overview refuses a time in the future", async () => {
   const page = await open("/c/prod-eu?at=2100-01-01T00:00:00Z");
   await page.getByRole("heading", { name: "is in the future." }).waitFor();
+});
+
+test("the Overview of a past time does not take a missing incident for health", async () => {
+  const page = await open(`/c/prod-eu?at=${new Date(Date.now() - 60_000).toISOString()}`, (page) =>
+    changeAnswers(page, "/api/v1/incidents", () => ({ incidents: [] })),
+  );
+  await page.getByText("A problem that ends before its alert fires has no incident.").waitFor();
+});
+
+test("Events names each of the members that were down", async () => {
+  const at = new Date(Date.now() - 60_000).toISOString();
+  const members = ["infra1", "infra2"];
+  const fired = { at, type: "alert_firing", severity: "warning", cluster: "ledger", text: "As logged." };
+  const headline = { text: "One member was down.", impact: "", tone: "ok" as const };
+  const page = await open("/c/ledger/events", async (page) => {
+    const events = members.map((subject) => ({ ...fired, subject, detail: { alert_id: subject } }));
+    await changeAnswers(page, "/api/v1/events", () => ({ events }));
+    await changeAnswers<Alerts>(page, "/api/v1/alerts", ({ alerts }) => ({
+      alerts: members.flatMap((subject) =>
+        alerts.slice(0, 1).map((alert) => ({
+          ...{ ...alert, id: subject, subject, pending_since: at, problem_ended_at: at },
+          headline: { ...alert.headline, ...headline },
+        })),
+      ),
+    }));
+  });
+  for (const member of members) await page.getByRole("cell", { name: `${member} was down.` }).waitFor();
 });

@@ -177,7 +177,9 @@ test("the leader is moved off a member before its restart", async () => {
   await saveScreenshot(page, "move-leader");
   expect(await accessibilityFaults(page)).toEqual([]);
   await page.getByRole("button", { name: "Move the leader", exact: true }).click();
-  await page.getByText("infra1 leads the cluster. You can restart infra2 now.").waitFor();
+  await page.getByText(/^Leadership was moved off infra2 at \d/).waitFor();
+  const check = page.getByRole("link", { name: "Check whether a restart is safe" });
+  expect(await check.getAttribute("href")).toBe("/ui/c/edge-010/maintenance");
   await page.getByRole("cell", { name: /Requested by an operator/ }).waitFor();
   expect(errors()).toEqual([]);
   await page.context().close();

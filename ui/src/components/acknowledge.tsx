@@ -41,10 +41,13 @@ interface Props {
   className?: string;
 }
 
-/** Asks who acknowledges and why. */
+const NOTHING_LEFT = "Meanwhile, someone else has acknowledged the problem, or it has ended.";
+
+/** Asks who acknowledges and why. Without alerts, there is no button. */
 export function AcknowledgeButton({ alerts, children, className }: Props) {
   const rights = useRights();
-  if (!rights.may("alert", alerts[0]?.cluster)) return null;
+  const [first] = alerts;
+  if (first && !rights.may("alert", first.cluster)) return null;
   const send = async (form: FormData) => {
     const body = authorAndComment(form);
     try {
@@ -63,6 +66,7 @@ export function AcknowledgeButton({ alerts, children, className }: Props) {
       onConfirm={send}
       className={className}
       shortcut="a"
+      obsolete={first ? undefined : NOTHING_LEFT}
     >
       <AuthorField />
       <label>
@@ -91,11 +95,10 @@ export function peopleText(alerts: readonly Alert[]): string {
 /** In the headline: one button for all alerts without an acknowledgement. */
 export function AcknowledgeAll({ alerts }: { alerts: readonly Alert[] }) {
   const open = alerts.filter((alert) => !alert.acknowledgement);
-  if (open.length === 0) return null;
   return (
     <>
       <AcknowledgeButton alerts={open}>Acknowledge</AcknowledgeButton>
-      <ReadOnly action="alert" cluster={open[0]?.cluster ?? null} />
+      {open[0] && <ReadOnly action="alert" cluster={open[0].cluster} />}
     </>
   );
 }

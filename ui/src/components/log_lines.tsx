@@ -2,6 +2,7 @@
 import { useContext, useState } from "react";
 import { manualAddress } from "../address";
 import { read, send } from "../data/client";
+import { NO_ANSWER } from "../data/resources";
 import type { ExplainedLog, LogFinding, StartFinding } from "../data/types";
 import { count as counted, duration, integer, size } from "../text/units";
 import { ActionButton, useAction } from "./action";
@@ -14,7 +15,7 @@ import { Sign, toneOf } from "./sign";
 
 async function explain(text: string): Promise<ExplainedLog> {
   const init = { method: "POST", body: JSON.stringify({ text }), headers: { "Content-Type": "application/json" } };
-  const response = await send("/api/v1/explain-log", init);
+  const response = await send("/api/v1/explain-log", init).catch(() => Promise.reject(NO_ANSWER));
   if (response.status === 413)
     throw new Error("Too many lines. Use the command line instead: etcd-monitor explain-log FILE");
   return read(response);
@@ -158,7 +159,10 @@ function leftOut({ lines, omitted_findings: omitted, omitted_critical_findings: 
 
 export function LogLines({ now }: { now: number }) {
   const [answer, setAnswer] = useState<ExplainedLog>();
-  const action = useAction((fields) => explain(String(fields.get("lines"))).then(setAnswer));
+  const action = useAction(async (fields) => {
+    setAnswer(undefined);
+    setAnswer(await explain(String(fields.get("lines"))));
+  });
   return (
     <section className="explanation" aria-label="Explain a log">
       <form onSubmit={action.start}>

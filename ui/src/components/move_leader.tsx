@@ -1,10 +1,13 @@
 // Moves the leader to another member, so that a restart causes no election.
 import { useState } from "react";
+import { address } from "../address";
 import { change } from "../data/client";
 import { useRepairs, useStatus } from "../data/cluster";
-import { resources } from "../data/page";
+import { MINUTE, resources, useNow } from "../data/page";
 import { useRights } from "../data/rights";
 import type { Repair } from "../data/types";
+import { Link } from "./link";
+import { Moment } from "./moment";
 import { Question } from "./question";
 
 interface Asked {
@@ -13,11 +16,24 @@ interface Asked {
   member: string;
 }
 
-function resultText(repair: Repair | undefined, member: string, waitingFor: string | null | undefined): string {
+interface ResultProps {
+  repair: Repair | undefined;
+  member: string;
+  waitingFor: string | null | undefined;
+}
+
+/** It stays on the page, so it does not say who leads or whether a restart is safe: both can change. */
+function Result({ repair, member, waitingFor }: ResultProps) {
+  const now = useNow(MINUTE);
   if (!repair || repair.state === "running")
     return `Moving leadership off ${member}${waitingFor ? `. Waiting: ${waitingFor}` : ""}.`;
-  if (repair.state === "done") return `${repair.result ?? "Done."} You can restart ${member} now.`;
-  return `Leadership was not moved: ${repair.result ?? repair.state}`;
+  if (repair.state !== "done") return `Leadership was not moved: ${repair.result ?? repair.state}`;
+  return (
+    <>
+      Leadership was moved off {member} at <Moment at={repair.ended_at} now={now} />.{" "}
+      <Link href={address(repair.cluster, "maintenance")}>Check whether a restart is safe</Link>
+    </>
+  );
 }
 
 /** `member`: id in hex; the button is shown only while this member leads. */
@@ -48,7 +64,9 @@ export function MoveLeader({ cluster, member }: { cluster: string; member?: stri
           onConfirm={move}
         />
       )}
-      <span role="status">{asked && resultText(repair, asked.member, plan?.waiting_for)}</span>
+      <span role="status">
+        {asked && <Result repair={repair} member={asked.member} waitingFor={plan?.waiting_for} />}
+      </span>
     </div>
   );
 }

@@ -17,13 +17,15 @@ interface Props {
   className?: string;
   /** The key that opens it. */
   shortcut?: string;
+  /** Why there is nothing to confirm. The button is hidden then, but an open dialog stays, with what was typed. */
+  obsolete?: string | undefined;
   /** Fields. */
   children?: ReactNode;
 }
 
 const show = (dialog: HTMLDialogElement | null) => dialog?.showModal();
 
-function Form({ title, effect, confirm, onConfirm, children }: Omit<Props, "text">) {
+function Form({ title, effect, confirm, onConfirm, obsolete, children }: Omit<Props, "text">) {
   const form = useRef<HTMLFormElement>(null);
   // The browser returns the focus to the button.
   const close = () => form.current?.closest("dialog")?.close();
@@ -34,8 +36,9 @@ function Form({ title, effect, confirm, onConfirm, children }: Omit<Props, "text
       <p className="second">{effect}</p>
       {children}
       <ProblemText problem={action.problem} />
+      {obsolete && <p role="status">{obsolete}</p>}
       <p className="actions">
-        <ActionButton action={action} type="submit" className="first">
+        <ActionButton action={action} type="submit" className="first" disabled={obsolete !== undefined}>
           {confirm}
         </ActionButton>
         <button type="button" className="plain" onClick={close}>
@@ -51,9 +54,11 @@ export function Question({ text, className, shortcut, ...form }: Props) {
   const [open, setOpen] = useState(false);
   return (
     <>
-      <button type="button" className={className} data-key={shortcut} onClick={() => setOpen(true)}>
-        {text}
-      </button>
+      {!form.obsolete && (
+        <button type="button" className={className} data-key={shortcut} onClick={() => setOpen(true)}>
+          {text}
+        </button>
+      )}
       {open && (
         <dialog ref={show} aria-label={form.title} onClose={() => setOpen(false)}>
           <Form {...form} />

@@ -85,7 +85,7 @@ export interface Freshness {
   answered: boolean;
 }
 
-const NO_ANSWER = new Error("etcd-monitor did not respond");
+export const NO_ANSWER = new Error("etcd-monitor did not respond");
 
 /** The same request can succeed later. */
 const isTemporary = (error: unknown) => !(error instanceof Problem) || error.status >= 500 || error.status === 429;

@@ -1,7 +1,7 @@
 // The result of a benchmark: `bench -w json` and `bench compare -w json`.
 import type { Point } from "../charts/scale";
 import type { BenchmarkSummary } from "../data/types";
-import { digits, list } from "../text/units";
+import { count, digits, list } from "../text/units";
 import type { Tone } from "./member";
 
 export interface Latency {
@@ -100,7 +100,7 @@ const COMPARED: Record<string, string> = {
 const VERDICTS: Record<string, Tone> = { better: "ok", "no difference": "ok", worse: "warn", "cannot say": "unknown" };
 
 export function toneOf(run: Run): Tone {
-  if (run.state === "failed" || run.state === "aborted" || limitOf(run)) return "warn";
+  if (run.state === "failed" || run.state === "aborted" || limitOf(run) || run.result?.failed) return "warn";
   if (run.state === "running") return "info";
   return VERDICTS[run.verdict ?? ""] ?? "info";
 }
@@ -118,13 +118,14 @@ export function headlineOf(run: Run): [string, string] {
     ];
   }
   if (!run.result) return ["Finished.", "See Events for the result."];
-  const { throughput, latency } = run.result;
+  const { throughput, latency, failed } = run.result;
   const isAmongTargets = run.result.targets.some(({ name }) => name === "P99");
   const p99 = latency.p99_ms === null || isAmongTargets ? "" : ` P99 is ${digits(latency.p99_ms)} ms.`;
   const rest = limitOf(run)
     ? "The load generator was the bottleneck, not the cluster."
     : `${COMPARED[run.comparison?.verdict ?? ""] ?? ""}${p99}`;
-  return [`${digits(throughput)} operations per second.`, rest];
+  const failures = failed > 0 ? `${count(failed, "operation")} failed. ` : "";
+  return [`${digits(throughput)} operations per second.`, failures + rest];
 }
 
 /** All operations: those that were dropped are neither successful nor failed. */

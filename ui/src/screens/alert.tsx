@@ -118,6 +118,7 @@ function Content({ story }: { story: AlertStory }) {
   const hasSummary = !ended || alert.state === "resolved";
   const outlook = isDropped ? "" : alert.state === "pending" ? WAITS_FOR_RETURN : WAITS_TO_RESOLVE;
   const text = hasSummary ? `${sentence(fresh.summary)} ${sentence(fresh.detail)}` : outlook;
+  const needsOwner = alert.state === "firing" && !ended && !story.acknowledgement;
   const steps = stepsOf(story, hasSummary ? fresh.summary : null);
   usePageTitle(`${alert.rule}${subject} · ${alert.cluster}`);
   return (
@@ -146,11 +147,9 @@ function Content({ story }: { story: AlertStory }) {
           {muted && <p>{muted}</p>}
         </div>
         <div className="push">
-          {alert.state === "firing" && !ended && !story.acknowledgement && (
-            <AcknowledgeButton alerts={[alert]} className="first">
-              Acknowledge
-            </AcknowledgeButton>
-          )}
+          <AcknowledgeButton alerts={needsOwner ? [alert] : []} className="first">
+            Acknowledge
+          </AcknowledgeButton>
           {alert.state !== "resolved" && !isDropped && !silenced && may("alert", alert.cluster) && (
             <button type="button" onClick={() => setSilencing(!silencing)} aria-expanded={silencing}>
               Silence

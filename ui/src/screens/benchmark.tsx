@@ -60,7 +60,7 @@ function Running({ run }: { run: Run }) {
 function Targets({ run }: { run: Run }) {
   const targets = targetsOf(run);
   if (targets.length === 0) return null;
-  const met = limitOf(run) ? "info" : "ok";
+  const met = limitOf(run) || run.result?.failed ? "info" : "ok";
   return (
     <>
       <h2 className={run.comparison ? "section" : undefined}>Targets</h2>

@@ -6,11 +6,13 @@ import { Moment } from "../../components/moment";
 import { Prose } from "../../components/prose";
 import { Sign } from "../../components/sign";
 import { change } from "../../data/client";
+import { serverClock } from "../../data/clock";
 import { useChannels } from "../../data/cluster";
 import { MINUTE, resources, useNow } from "../../data/page";
 import { useRights } from "../../data/rights";
 import type { Channel, Trial } from "../../data/types";
 import { channelState } from "../../judge/channel";
+import { clock } from "../../text/time";
 import { integer } from "../../text/units";
 
 // The monitor answers when the channel has timed out, and a channel's timeout is at most 2 minutes.
@@ -18,10 +20,11 @@ const TEST_TIMEOUT = 2 * MINUTE + 10_000;
 
 function TestButton({ channel }: { channel: string }) {
   const { may, why } = useRights();
-  const [trial, setTrial] = useState<Trial>();
+  const [trial, setTrial] = useState<Trial & { at: number }>();
   const test = useAction(async () => {
     setTrial(undefined);
-    setTrial(await change<Trial>("POST", "/api/v1/alerts/test", { channel }, TEST_TIMEOUT));
+    const answer = await change<Trial>("POST", "/api/v1/alerts/test", { channel }, TEST_TIMEOUT);
+    setTrial({ ...answer, at: serverClock.now() });
     resources.refresh("/api/v1/alerts/channels");
   });
   if (!may("alert")) return <span title={why("alert")}>—</span>;
@@ -30,6 +33,7 @@ function TestButton({ channel }: { channel: string }) {
       {trial && (
         <span role="status">
           <Sign tone={trial.delivered ? "ok" : "crit"} />
+          Test at {clock(trial.at)}:{" "}
           {trial.delivered ? `delivered in ${trial.took_ms} ms` : `not delivered: ${trial.why ?? trial.result}`}{" "}
         </span>
       )}

@@ -200,11 +200,9 @@ function IncidentRows({ incident, related, selected, onSilence }: RowProps) {
         </td>
         <td colSpan={2} className="num">
           <Handling incident={incident} />
-          {unacknowledged.length > 0 && (
-            <AcknowledgeButton alerts={unacknowledged} className="plain">
-              Acknowledge
-            </AcknowledgeButton>
-          )}
+          <AcknowledgeButton alerts={unacknowledged} className="plain">
+            Acknowledge
+          </AcknowledgeButton>
           {may("alert", first.cluster) && !isOver && alerts.some((alert) => !alert.muted_by) && (
             <button type="button" className="plain" onClick={() => onSilence([...alerts, ...related])}>
               Silence

@@ -63,9 +63,7 @@ export function OpenTop({ story, isOver, silencing, onSilence }: OpenProps) {
       note={isOver ? undefined : note}
     >
       <div className="buttons">
-        {firing.length > 0 && !story.acknowledgement && (
-          <AcknowledgeButton alerts={firing}>Acknowledge</AcknowledgeButton>
-        )}
+        <AcknowledgeButton alerts={story.acknowledgement ? [] : firing}>Acknowledge</AcknowledgeButton>
         <Share story={story} />
         {firing.length > 0 && !silenced && may("alert", story.cluster) && (
           <button type="button" aria-expanded={silencing} onClick={onSilence}>
