@@ -140,6 +140,32 @@ TEST(KeyCounts, FindOnlySuddenFallsOfLastingKeys) {
   for (const auto& row : table) EXPECT_EQ(last_fall(row.keys, row.change), row.percent) << row.name;
 }
 
+TEST(KeyCounts, BeginAFallAfterACompactionUnlessLastingKeysWentBeforeIt) {
+  const struct {
+    const char* name;
+    double after_first_deletion;  // of 1,000 lasting keys and 70 new ones
+    bool is_compacted;
+    std::int64_t keys_before;
+  } table[] = {
+      {"the new keys, then a compaction", 1000, true, 1000},
+      {"the new keys", 1000, false, 1070},
+      {"lasting keys too, then a compaction", 950, true, 1070},
+  };
+  for (const auto& row : table) {
+    ScrapedCluster cluster;
+    cluster.scrape(1000);
+    cluster.scrape(1070);
+    cluster.scrape(row.after_first_deletion, [&row](auto& member) {
+      if (row.is_compacted)
+        member.metrics->compact_revision = static_cast<double>(member.status->revision);
+    });
+    const auto fall = cluster.scrape(500);
+    ASSERT_TRUE(fall) << row.name;
+    EXPECT_EQ(fall->from.keys, row.keys_before) << row.name;
+    EXPECT_EQ(fall->percent(fall->keys()), 50) << row.name;
+  }
+}
+
 TEST(NoticedDeletion, LeavesOutWhatIsMeantToDisappear) {
   const struct {
     const char* name;

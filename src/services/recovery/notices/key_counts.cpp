@@ -114,6 +114,13 @@ std::optional<Fall> KeyCounts::fall() const {
   for (auto each = peak; each != counts_.rend(); ++each)
     if (peak->at.steady - each->at.steady <= backup::kBaselineOver)
       found.baseline = std::min(found.baseline, each->keys);
+  // The keys before a compaction cannot be read, so nothing could be named or offered for undo.
+  // If only a surplus over the baseline has gone until then, the fall begins after it.
+  const auto is_readable = [this](const KeyCount& count) {
+    return count.revision >= compact_revision_;
+  };
+  const auto readable = std::find_if(peak.base() - 1, counts_.end() - 1, is_readable);
+  if (readable != counts_.end() - 1 && readable->keys >= found.baseline) found.from = *readable;
   if (newest.at.steady - accepted_at_ < kLastingKeysKnownFor) found.lasting = lasting_;
   return found.may_exceed(0) ? std::optional(found) : std::nullopt;
 }
