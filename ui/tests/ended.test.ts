@@ -44,6 +44,7 @@ test("a full database is one event, and after its end nothing looks like a prese
   await page.getByRole("heading", { name: "Healthy." }).waitFor();
   await expect.poll(() => page.locator(".members .muted", { hasText: "was full" }).count()).toBe(3);
   expect(await alarms(), "they only wait to resolve").toHaveLength(3);
+  expect((await world.api("clusters")).clusters[0].open_incidents).toEqual({ count: 0, worst: null });
   expect(
     await page.locator(":is(.bar, .headline, .members) :is(.crit, .warn):not(.above), [class^=tint]").count(),
   ).toBe(0);

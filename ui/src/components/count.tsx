@@ -16,7 +16,10 @@ export function IncidentCount({ alerts, isOld }: { alerts: readonly Alert[] | un
   }
   const number = countIncidents(alerts ?? [], clusters);
   if (number === 0) return null;
-  const isCritical = alerts?.some((alert) => alert.severity === "critical");
+  // The stream also has the alerts of problems that have ended.
+  const worstOf = (alert: Alert) =>
+    clusters.find(({ name }) => name === alert.cluster)?.open_incidents ?? { worst: alert.severity };
+  const isCritical = alerts?.some((alert) => worstOf(alert).worst === "critical");
   return (
     <span className={`count ${isCritical ? "crit" : "warn"}`} title={`${count(number, "open incident")}`}>
       {number}

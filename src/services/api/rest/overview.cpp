@@ -18,11 +18,14 @@ using model::Severity;
 
 // Info alerts also fire on healthy clusters.
 void write_open_incidents(JsonWriter& json, const ClusterView& view) {
+  const auto& entries = *view.conclusion.alerts;
   std::set<std::string_view> open;
   std::optional<Severity> worst;
   for (const auto& alert : *view.alerts) {
     const bool is_open = alert->state == model::AlertState::kFiring && !alert->incident.empty();
     if (!is_open || alert->severity == Severity::kInfo) continue;
+    const auto entry = entries.find(alert->id);
+    if (entry != entries.end() && entry->second.problem_ended_at) continue;
     open.insert(alert->incident);
     worst = std::max(worst.value_or(alert->severity), alert->severity);
   }
