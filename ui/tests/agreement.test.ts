@@ -86,6 +86,7 @@ test("a deletion offers its own undo, and then says that the keys are back", asy
   const entry = page.locator("#deletions > div", { hasText: "120 of 120 keys were deleted" });
   await entry.getByText("To undo the deletion").waitFor(PATIENT);
   await expectUsable(page, "deletion-undo");
+  expect(await entry.locator(".sign.ok").count(), "green before the undo").toBe(0);
   await type(entry.locator(".command code"), "--yes");
   expect(await keysBelow("/shop/")).toBe(120);
   await entry.getByText("Restored:").waitFor(PATIENT);
@@ -268,7 +269,7 @@ test("after a lost quorum, Maintenance has the Overview's step, and Keys blames 
 
   const incident = await open(`incidents/${(await world.api("cluster/status")).incident_id}`);
   const scheduled = await open(`maintenance/${later.id}`);
-  await scheduled.getByText(/^Maintenance by/).waitFor();
+  await scheduled.getByRole("link", { name: "the next step on the Overview" }).waitFor();
   await expectUsable(scheduled, "scheduled-without-quorum");
   await expect.poll(async () => (await stepOn(incident)) === (await stepOn(overview)), PATIENT).toBe(true);
 

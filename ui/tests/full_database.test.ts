@@ -53,6 +53,7 @@ test("when the database fills again, the incident has the present cause", async 
   await page.getByRole("heading", { name: "Healthy" }).waitFor(PATIENT);
   await fill("/second/");
   await page.getByRole("heading", { name: "The database is full." }).waitFor(PATIENT);
+  await page.getByText("each member in turn is unavailable while it is defragmented").waitFor();
   await page.getByRole("link", { name: "Open incident" }).click();
   const cause = page.locator(".incident .next > div", { has: page.getByRole("heading", { name: /cause/i }) });
   await expect.poll(() => cause.innerText(), PATIENT).toContain("/second/");

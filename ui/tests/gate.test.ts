@@ -19,7 +19,7 @@ const SCREENS = [
   ["member", "/ui/c/prod-eu/members/infra1", "Linearizable read"],
   ["metrics", "/ui/c/prod-eu/metrics", "latest values"],
   ["incidents", "/ui/c/prod-eu/incidents?state=affected", "No matching incidents."],
-  ["alerts", "/ui/c/prod-eu/alerts", "No alerts sent to webhook yet."],
+  ["alerts", "/ui/c/prod-eu/alerts", "No alerts sent to webhook since the monitor started."],
   ["rules", "/ui/c/prod-eu/alerts?tab=rules", "QuorumLost"],
   ["channels", "/ui/c/prod-eu/alerts?tab=channels", "Send a test"],
   ["events", "/ui/c/prod-eu/events", "Important"],

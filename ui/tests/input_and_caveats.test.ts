@@ -1,7 +1,7 @@
 // A page keeps what its user has typed or chosen, shows the caveats of an answer, and has a way back.
 import type { Page } from "playwright-core";
 import { expect, onTestFinished, test } from "vitest";
-import type { Alerts, IncidentStory, Repairs } from "../src/data/types";
+import type { Alerts, Deletions, IncidentStory, Repairs } from "../src/data/types";
 import type { Run } from "../src/judge/benchmark";
 import { incidentId } from "./fake_incidents.mjs";
 import { changeAnswers, expectUsable, fakePages } from "./fake_pages";
@@ -197,4 +197,48 @@ test("Events names each of the members that were down", async () => {
     }));
   });
   for (const member of members) await page.getByRole("cell", { name: `${member} was down.` }).waitFor();
+});
+
+test("a lesser incident points to the outage of its cluster", async () => {
+  const page = await open(INCIDENT, (page) =>
+    changeAnswers<IncidentStory>(page, `/api/v1${INCIDENT}`, ({ headline }) => ({
+      headline: { ...headline, tone: "notice", text: "The members run a release with known bugs.", impact: "" },
+    })),
+  );
+  const link = page.getByRole("link", { name: "the next step on the Overview" });
+  expect(await link.getAttribute("href")).toBe("/ui/c/ledger");
+  await expectUsable(page, "lesser-incident");
+  const outage = await open(INCIDENT);
+  await outage.getByRole("heading", { name: "Next step" }).waitFor();
+  expect(await outage.getByText("the next step on the Overview").count()).toBe(0);
+});
+
+test("a deletion that was not undone is not green, and the search is offered once", async () => {
+  const command = "etcd-monitor ctl deletions";
+  const page = await open("/c/prod-eu/backups", (page) =>
+    changeAnswers<Deletions>(page, "/api/v1/kv/deletions", ({ deletions }) => ({
+      search_command: command,
+      deletions: deletions.slice(0, 1).map((each) => ({ ...each, command, in_change_log: true })),
+    })),
+  );
+  await page.getByText("Noticed at").waitFor();
+  expect(await page.getByText(command).count()).toBe(1);
+  expect(await page.locator("#deletions .sign.ok").count()).toBe(0);
+});
+
+test("the number of incidents is not red for a critical problem that has ended", async () => {
+  const page = await open("/c/ledger/events", (page) =>
+    changeAnswers<{ clusters: object[] }>(page, "/api/v1/clusters", ({ clusters }) => ({
+      clusters: clusters.map((each) => ({ ...each, open_incidents: { count: 1, worst: "warning" } })),
+    })),
+  );
+  await page.getByRole("link", { name: "Incidents" }).locator(".count.warn").waitFor();
+});
+
+test("a long label of a chart on the Overview does not run into the next one", async () => {
+  const page = await open("/c/prod-eu");
+  const label = page.locator(".strips.tall b", { hasText: "failed" });
+  await label.evaluate((text) => text.append(" and some were rejected earlier, as in a narrow column"));
+  const overflow = (cells: Element[]) => cells.map((cell) => cell.scrollHeight - cell.clientHeight);
+  expect(await page.locator(".strips.tall > div").evaluateAll(overflow)).toEqual([0, 0, 0, 0, 0]);
 });

@@ -122,7 +122,7 @@ function certificatesFact({ members }: FactSources): Fact | null {
 
 const FACTS: readonly [string, (sources: FactSources) => Fact | null][] = [
   ["Leader", leaderFact],
-  ["Elections", electionsFact],
+  ["Leader changes", electionsFact],
   ["Database", databaseFact],
   ["Read / write latency", latencyFact],
   ["Failed / rejected requests", failuresFact],

@@ -44,6 +44,9 @@ export function NextStep({ advice, finding, title = "Next step" }: Props) {
         <>
           {where && <p className="second">{where}:</p>}
           <Command text={advice.command} />
+          {advice.touches && !advice.touches.startsWith("nothing") && (
+            <p className="second">This changes {advice.touches}.</p>
+          )}
         </>
       )}
       {advice.then && (

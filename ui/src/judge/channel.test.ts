@@ -5,7 +5,7 @@ import { channelState, channelsSummary } from "./channel";
 const AT = "2026-12-08T14:32:07Z";
 
 test.each<[Partial<Channel>, string, string]>([
-  [{}, "unknown", "No alerts sent to slack yet."],
+  [{}, "unknown", "No alerts sent to slack since the monitor started."],
   [{ last_delivered: AT }, "ok", "All channels are working."],
   [{ last_delivered: AT, failing_since: AT }, "crit", "Delivery to slack is failing."],
   [{ dead_letters: 2 }, "warn", "Messages to slack were not delivered."],

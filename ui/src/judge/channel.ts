@@ -21,6 +21,8 @@ export function channelsSummary(channels: readonly Channel[]): { fails: boolean;
   if (names("warn")) return { fails: true, text: `Messages to ${names("warn")} were not delivered.` };
   return {
     fails: false,
-    text: names("unknown") ? `No alerts sent to ${names("unknown")} yet.` : "All channels are working.",
+    text: names("unknown")
+      ? `No alerts sent to ${names("unknown")} since the monitor started.`
+      : "All channels are working.",
   };
 }

@@ -8,6 +8,7 @@ import { Explanation } from "../components/explanation";
 import { Link } from "../components/link";
 import { Moment } from "../components/moment";
 import { NextStep } from "../components/next_step";
+import { OutageNote } from "../components/outage_note";
 import { Prose } from "../components/prose";
 import { ReadOnly } from "../components/read_only";
 import { CurrentRepair } from "../components/repair";
@@ -144,6 +145,7 @@ function Content({ story }: { story: AlertStory }) {
               {story.acknowledgement.comment ? `: “${story.acknowledgement.comment}”` : ""}.
             </p>
           )}
+          {fresh.headline.tone !== "critical" && !ended && !leader && <OutageNote cluster={alert.cluster} />}
           {muted && <p>{muted}</p>}
         </div>
         <div className="push">

@@ -151,8 +151,8 @@ function Deletion({ deletion, now }: { deletion: Deletions["deletions"][number];
   return (
     <div>
       <p>
-        <Sign tone={restored || deletion.backup || deletion.in_change_log ? "ok" : "warn"} />
-        <Moment at={deletion.at} now={now} /> · {restored ? deletion.summary : <b>{deletion.summary}</b>}
+        <Sign tone={restored ? "ok" : deletion.backup || deletion.in_change_log ? "info" : "warn"} />
+        Noticed at <Moment at={deletion.at} now={now} /> · {restored ? deletion.summary : <b>{deletion.summary}</b>}
       </p>
       {restored ? (
         <p className="second">
@@ -179,6 +179,7 @@ function DeletionList({ cluster, now }: { cluster: string; now: number }) {
   const [showsAll, setShowsAll] = useState(false);
   if (!data) return <Unreadable problem={problem} name="The deletions" />;
   const shown = showsAll ? data.deletions : data.deletions.slice(0, FIRST_DELETIONS);
+  const offersSearch = shown.some(({ command, restored_at }) => command === data.search_command && !restored_at);
   return (
     <section id="deletions" ref={scrollIfLinked} className="section half">
       <h2>Deletions</h2>
@@ -191,7 +192,7 @@ function DeletionList({ cluster, now }: { cluster: string; now: number }) {
         </button>
       )}
       {/* The active monitor of a fleet may be a release without this command. */}
-      {data.search_command && (
+      {data.search_command && !offersSearch && (
         <>
           <p className="second">
             The monitor lists only mass deletions, and those of Kubernetes namespaces and CRDs. To find any other

@@ -6,6 +6,7 @@ import { Block, Loading, TryAgain } from "../components/block";
 import { HeadlineSection } from "../components/headline";
 import { Link } from "../components/link";
 import { NextStep } from "../components/next_step";
+import { OutageNote } from "../components/outage_note";
 import { usePageTitle } from "../components/title";
 import { WhatChanged } from "../components/what_changed";
 import { WritesSection } from "../components/writes/writes";
@@ -107,6 +108,7 @@ function Incident({ story }: { story: IncidentStory }) {
       ) : (
         <OpenTop story={story} isOver={isOver} silencing={silencing} onSilence={() => setSilencing(!silencing)} />
       )}
+      {story.headline.tone !== "critical" && !hasEnded && <OutageNote cluster={story.cluster} />}
       {hasEnded && <Times story={story} />}
       <div className="next">
         {!hasEnded && !isOver && <NextStep advice={story.next} finding={finding} />}

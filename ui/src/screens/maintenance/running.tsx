@@ -1,6 +1,7 @@
 // Planned work that runs or will start: whether the next member may be stopped, and how to do that.
 import { HeadlineSection } from "../../components/headline";
 import { NextStep } from "../../components/next_step";
+import { OutageNote } from "../../components/outage_note";
 import { Question } from "../../components/question";
 import { quorumOf } from "../../components/quorum_bar";
 import { ReadOnly } from "../../components/read_only";
@@ -85,6 +86,7 @@ export function RunningMaintenance({ work }: { work: Maintenance }) {
   return (
     <>
       <HeadlineSection headline={headline} quorum={quorumOf(status)} note={noteOf(work, now)} />
+      {work.state === "planned" && <OutageNote cluster={work.cluster} />}
       {first && (
         <div className="next">
           <NextStep advice={{ ...first, runbook: null }} finding={undefined} />
