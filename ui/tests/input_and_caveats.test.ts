@@ -222,7 +222,7 @@ test("a deletion that was not undone is not green, and the search is offered onc
     })),
   );
   await page.getByText("Noticed at").waitFor();
-  expect(await page.getByText(command).count()).toBe(1);
+  expect(await page.locator("#deletions .command").count()).toBe(1);
   expect(await page.locator("#deletions .sign.ok").count()).toBe(0);
 });
 
