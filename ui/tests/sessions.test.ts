@@ -87,7 +87,7 @@ test("the sessions at two ports of one host both last", async () => {
 
 test("a preview neither gets a session nor uses the link up", async () => {
   const link = linkTo(monitor);
-  expect((await fetch(link)).headers.get("set-cookie")).toBeNull();
+  expect((await fetch(link, { redirect: "manual" })).headers.get("set-cookie")).toBeNull();
   const scanner = await newPage();
   await scanner.goto(link, { waitUntil: "networkidle" });
   expect(await scanner.context().cookies()).toEqual([]);
