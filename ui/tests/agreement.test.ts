@@ -192,12 +192,17 @@ test("the form of “Run again” stays open when a run ends", async () => {
   await page.getByRole("heading", { name: "A benchmark is running." }).waitFor();
   await page.getByRole("button", { name: "Run again" }).click();
   await page.getByLabel("Duration").fill("0s");
+  // Until the answers that the page has cached for 10 s are gone.
+  await page.getByText(/, (1[5-9]|[2-5]\d) s: /).waitFor(PATIENT);
   await fetch(`${world.monitor.url}/api/v1/${BENCHMARKS}/${id}`, { method: "DELETE" });
   await page.locator(`a[href$="/benchmark/${id}"]`).waitFor({ state: "attached", ...PATIENT });
+  // The second answer comes after the page has drawn the first.
   await page.waitForResponse(`**/${BENCHMARKS}`);
+  await page.waitForResponse(`**/${BENCHMARKS}`);
+  expect(await page.getByLabel("Duration").inputValue()).toBe("0s");
   await page.getByRole("button", { name: "Start", exact: true }).click();
   await page.getByText("The duration must be longer than 0 s.").waitFor();
-});
+}, 120_000);
 
 test("a benchmark that the monitor's shutdown interrupts leaves no keys, and keeps its link", async () => {
   const { id } = await world.api(BENCHMARKS, { type: "write", duration: "60s", rate: 100, key_space: 1000 });

@@ -41,7 +41,9 @@ async function confirm(page: Page, button: string, answer = button): Promise<voi
 
 test("a rejected repair of a full database can be resumed", async () => {
   await fill("/first/");
-  const { page } = await openTab(browser, `${url}/repairs`);
+  const { page } = await openTab(browser, url);
+  await page.locator(".reasons", { hasText: "/first/" }).waitFor(PATIENT);
+  await page.goto(`${url}/repairs`);
   await confirm(page, "Reject");
   await confirm(page, "Resume repairs", "Resume");
   await confirm(page, "Approve", "Start the repair");
