@@ -272,7 +272,9 @@ test("after a lost quorum, Maintenance has the Overview's step, and Keys blames 
   await maintenance.locator(".headline.critical").waitFor();
   await expectUsable(maintenance, "maintenance-without-quorum");
 
-  const incident = await open(`incidents/${(await world.api("cluster/status")).incident_id}`);
+  const incident = await open("c/prod-eu");
+  await incident.getByRole("link", { name: "Open incident" }).click(PATIENT);
+  await incident.getByRole("heading", { name: "Timeline" }).waitFor();
   const scheduled = await open(`maintenance/${later.id}`);
   await scheduled.getByRole("link", { name: "the next step on the Overview" }).waitFor();
   await expectUsable(scheduled, "scheduled-without-quorum");

@@ -242,3 +242,13 @@ test("a long label of a chart on the Overview does not run into the next one", a
   const overflow = (cells: Element[]) => cells.map((cell) => cell.scrollHeight - cell.clientHeight);
   expect(await page.locator(".strips.tall > div").evaluateAll(overflow)).toEqual([0, 0, 0, 0, 0]);
 });
+
+test("an election counts if the monitor started while there was no leader", async () => {
+  const page = await open("/c/prod-eu", (page) =>
+    changeAnswers(page, "/api/v1/cluster/leader", () => ({ history: [], changes: 0, since: new Date().toISOString() })),
+  );
+  await page
+    .locator(".facts > div", { hasText: "Elections" })
+    .getByText(/^last \d/)
+    .waitFor();
+});

@@ -35,8 +35,10 @@ function leaderFact({ status, leader, now }: FactSources): Fact | null {
 
 function electionsFact({ leader, now }: FactSources): Fact | null {
   if (!leader) return null;
-  const today = leader.history.filter((each) => sameDay(parse(each.at) ?? 0, now)).length;
-  const last = leader.history.at(-1);
+  // The history lacks the first election if the monitor started while there was no leader.
+  const seen = leader.history.length === 0 && leader.since ? [{ at: leader.since, reason: null }] : leader.history;
+  const today = seen.filter((each) => sameDay(parse(each.at) ?? 0, now)).length;
+  const last = seen.at(-1);
   if (!last) return { value: "none", more: "since monitoring started" };
   const reason = last.reason ? `, ${last.reason}` : "";
   const more = `last ${age(secondsSince(last.at, now))} ago${reason}`;
@@ -122,7 +124,7 @@ function certificatesFact({ members }: FactSources): Fact | null {
 
 const FACTS: readonly [string, (sources: FactSources) => Fact | null][] = [
   ["Leader", leaderFact],
-  ["Leader changes", electionsFact],
+  ["Elections", electionsFact],
   ["Database", databaseFact],
   ["Read / write latency", latencyFact],
   ["Failed / rejected requests", failuresFact],

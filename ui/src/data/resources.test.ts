@@ -204,3 +204,15 @@ test("a part from the event stream is shown without a request, and an older answ
   await wait(500);
   expect(requests).toHaveLength(3);
 });
+
+test("when the monitor is back, no page waits for its backoff", async () => {
+  answer = () => Promise.reject(new TypeError("no connection"));
+  resources.subscribe("/api/v1/events", { every: 30_000 }, () => {});
+  await wait(20_000);
+  resources.subscribe(PATH, VITAL, () => {});
+  await wait(500);
+  expect(resources.problem()).toBeDefined();
+  answer = () => json({});
+  await wait(600);
+  expect(resources.problem()).toBeUndefined();
+});

@@ -269,6 +269,7 @@ export class Resources {
         this.took = entry.took;
         if (!this.answered) this.onFirstAnswer();
         this.answered = true;
+        if (entry.failures > 0) this.retryUnanswered(entry);
       }
       entry.failures = 0;
     } catch (error) {
@@ -285,6 +286,12 @@ export class Resources {
     if (!urgent) this.passTurn();
     entry.loading = false;
     if (entry.listeners.size > 0) this.scheduleNext(entry);
+  }
+
+  /** The monitor is back, so the other pages need not wait for their backoff. */
+  private retryUnanswered(answered: Entry): void {
+    for (const entry of this.entries.values())
+      if (entry !== answered && entry.resource.problem === NO_ANSWER) this.schedule(entry, 0);
   }
 
   private async turn(): Promise<void> {
