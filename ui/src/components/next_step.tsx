@@ -20,6 +20,7 @@ export function NextStep({ advice, finding, title = "Next step" }: Props) {
   const loss = / incident accept-loss (\w+)/.exec(advice?.then_command ?? "")?.[1];
   // The active monitor of a fleet may be a release without `where`.
   const where = advice?.where ?? (advice?.host && `Run on ${advice.host}`);
+  const changes = advice?.touches && !advice.touches.startsWith("nothing") ? ` (changes ${advice.touches})` : "";
   if (!advice?.text && !advice?.command) {
     return (
       <div>
@@ -42,11 +43,13 @@ export function NextStep({ advice, finding, title = "Next step" }: Props) {
       </p>
       {advice.command && (
         <>
-          {where && <p className="second">{where}:</p>}
-          <Command text={advice.command} />
-          {advice.touches && !advice.touches.startsWith("nothing") && (
-            <p className="second">This changes {advice.touches}.</p>
+          {(where || changes) && (
+            <p className="second">
+              {where || "Run"}
+              {changes}:
+            </p>
           )}
+          <Command text={advice.command} />
         </>
       )}
       {advice.then && (
