@@ -5,6 +5,7 @@
 
 #include "alert/rules/declare.hpp"
 #include "model/texts.hpp"
+#include "model/working_cluster.hpp"
 
 namespace etcdmon::alert {
 

@@ -6,6 +6,7 @@
 #include "collect/judge/steps.hpp"
 #include "model/peer_finding.hpp"
 #include "model/slow_answer.hpp"
+#include "model/working_cluster.hpp"
 
 namespace etcdmon::collect {
 
