@@ -266,7 +266,8 @@ const std::vector<StepCase> kSteps = {
      "mon$ etcd-monitor ctl --config=/c compaction --physical 480000 &&\n"
      "etcd-monitor ctl --config=/c defrag --cluster &&\n"
      "etcd-monitor ctl --config=/c alarm disarm\n"
-     "(old revisions; each member in turn is unavailable while it is defragmented)\n"
+     "(the history, whose old revisions are lost; each member in turn is unavailable while it is "
+     "defragmented)\n"
      "If it soon fills up again, delete keys or raise `--quota-backend-bytes`."},
     {"AlarmNospace", "s2",
      [](AdvisedCluster& cluster) {

@@ -16,7 +16,8 @@ using model::Advice;
 namespace {
 
 constexpr std::string_view kSpaceTouches =
-    "old revisions; each member in turn is unavailable while it is defragmented";
+    "the history, whose old revisions are lost; each member in turn is unavailable while it is "
+    "defragmented";
 
 // In revision mode, etcd reads "1h" as a number of revisions. It ignores flags if it has a file,
 // and refuses to start if a flag and a variable set the same option.
