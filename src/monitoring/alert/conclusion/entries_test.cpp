@@ -46,6 +46,8 @@ TEST(LeadersOf, AreTheProblemsThatExplainTheOthers) {
       {{on("HighLatency", "a", 0s), on("HighLatency", "b", 0s),
         on("etcdHighFsyncDurations", "a", 9s)},
        "002"},
+      {{on("QuorumLost", "", 0s), on("Own", "a", 0s), on("Other", "a", 0s), on("Own", "a", 0s)},
+       "0121"},
       {{on("MemberUnreachable", "a", 0s), on("MemberUnreachable", "b", 0s)}, "01"}};
   for (const auto& row : table) {
     std::string leaders;

@@ -1,6 +1,8 @@
 #include "alert/headline/ranking.hpp"
 
 #include <algorithm>
+#include <map>
+#include <string_view>
 #include <tuple>
 #include <utility>
 
@@ -86,9 +88,13 @@ std::vector<std::size_t> leaders_of(std::span<const Problem> ranked) {
   leaders.reserve(ranked.size());
   std::vector<ProblemRef> refs;
   refs.reserve(ranked.size());
+  std::map<std::string_view, std::size_t> first_of_rule;
   for (std::size_t i = 0; i < ranked.size(); ++i) {
     refs.push_back(ref_of(ranked[i]));
-    std::size_t first = 0;
+    const auto of_its_rule = first_of_rule.try_emplace(ranked[i].rule, i).first->second;
+    // Only its own rule can cover a problem without a kind, and users may have thousands of rules.
+    const bool stands_alone = refs[i].kind == ProblemKind::kOther && !known_cause_of(ranked[i]);
+    std::size_t first = stands_alone ? of_its_rule : 0;
     while (first < i && !covers(ranked[first], refs[first], ranked[i], refs[i])) ++first;
     leaders.push_back(first == i ? i : leaders[first]);
   }
