@@ -19,7 +19,7 @@ import { outOfDate, unknown } from "../judge/headline";
 import { pendingOf } from "../judge/incidents";
 import { silencesOf } from "../judge/silence";
 import { tasksOf, turningMarks } from "../judge/timeline";
-import { firstLine } from "../text/incident";
+import { firstLine, resolutionText } from "../text/incident";
 import { sentence } from "../text/sentence";
 import { parse, zone } from "../text/time";
 import { SilenceForm } from "./alerts/silence_form";
@@ -56,10 +56,11 @@ function NotRead({ problem }: { problem: Error | undefined }) {
 
 function End({ story }: { story: IncidentStory }) {
   const tasks = useMemo(() => tasksOf(story.facts), [story]);
+  const now = useNow(MINUTE);
   return (
     <div>
       <h2>Resolution</h2>
-      <p>{story.ended_by ?? (story.ended_at ? "Unknown." : "The incident closes when its alerts resolve.")}</p>
+      <p>{resolutionText(story, now)}</p>
       {tasks.length > 0 && (
         <>
           <h2 className="section">To do</h2>

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Incident, IncidentStory } from "../data/types";
-import { afterText, currentCause, incidentText, problemLength } from "./incident";
+import { afterText, currentCause, incidentText, problemLength, resolutionText } from "./incident";
 import { showInUtc } from "./time";
 
 const STORY = {
@@ -64,4 +64,13 @@ test.each([
 ])("the length is that of the problem in the headline: %s s, %j", (seconds, unobserved, text) => {
   const incident = { began_at: "2026-12-22T00:00:00Z", problem_seconds: seconds, ...unobserved };
   expect(problemLength(incident as Incident)).toBe(text);
+});
+
+test.each([
+  [null, null, "The incident closes when its alerts resolve."],
+  ["2026-12-22T00:59:30Z", null, "Not known yet."],
+  ["2026-12-22T00:50:00Z", null, "Unknown."],
+  ["2026-12-22T00:59:30Z", "m2 was started.", "m2 was started."],
+])("the resolution of an incident that ended at %s by %s", (ended_at, ended_by, text) => {
+  expect(resolutionText({ ended_at, ended_by }, Date.parse("2026-12-22T01:00:00Z"))).toBe(text);
 });

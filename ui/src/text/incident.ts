@@ -44,6 +44,16 @@ export const causeLabel = (cause: { certainty: keyof typeof CAUSE_LABELS } | nul
 export const currentCause = ({ likely_cause: cause }: Pick<IncidentStory, "likely_cause">) =>
   cause?.ended_at ? null : cause;
 
+/** The monitor looks for what has ended an incident within this time. */
+const ANALYSED_WITHIN = 120_000;
+
+export function resolutionText(story: Pick<IncidentStory, "ended_by" | "ended_at">, now: number): string {
+  const ended = parse(story.ended_at);
+  if (story.ended_by) return story.ended_by;
+  if (ended === undefined) return "The incident closes when its alerts resolve.";
+  return now - ended < ANALYSED_WITHIN ? "Not known yet." : "Unknown.";
+}
+
 export function incidentText(incident: IncidentStory, link: string, now: number): string {
   const { acknowledgement, ended_at: ended, likely_cause: cause, next, ended_by: end } = incident;
   const people = acknowledgement ? `${acknowledgement.by} is working on it.` : "Not acknowledged.";

@@ -173,6 +173,8 @@ function IncidentRows({ incident, related, selected, onSilence }: RowProps) {
   const marked = alerts.some((alert) => alert.id === selected) ? "selected" : "";
   const current = known && !isOver ? currentCause(known) : null;
   const length = known && problemLength(known);
+  // An outage that has returned is as old as its headline says.
+  const began = headline.since ?? known?.problem_began_at ?? first.pending_since;
   const label = current?.certainty === "possible" ? "possible cause" : "cause";
   const cause = current ? `${label}: ${current.text}` : <code>{first.rule}</code>;
   return (
@@ -186,7 +188,7 @@ function IncidentRows({ incident, related, selected, onSilence }: RowProps) {
           <Words headline={headline} href={known ? incidentAddress(incident.id) : alertAddress(first.id)} />
         </td>
         <td className="num">
-          {length ?? (isOver ? UNKNOWN : <Age since={known?.problem_began_at ?? first.pending_since} />)}
+          {length ?? (isOver ? UNKNOWN : <Age since={began} />)}
         </td>
         <td className="num">{channels.length > 0 ? channels.join(", ") : "not sent"}</td>
       </tr>
