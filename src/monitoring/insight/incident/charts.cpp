@@ -161,6 +161,10 @@ IncidentCharts charts_of(const model::Incident& incident, WallTime now,
   if (incident.ended_at) {
     shown.to = *incident.ended_at + margin / 2;
     shown.writes_to = std::max(start, incident.effect.until.value_or(*incident.ended_at));
+    // A full database accepts no writes, and those after its repair have not filled it.
+    if (const auto& outages = incident.outages;
+        shown.is_about_space && outages && !outages->ended.empty())
+      shown.writes_to = std::max(start, outages->ended.back().since);
   }
   return shown;
 }

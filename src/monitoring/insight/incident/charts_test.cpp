@@ -123,6 +123,10 @@ TEST(IncidentCharts, IncludeTheWritesThatFilledTheDatabase) {
   EXPECT_EQ(charts_of(incident, kChartedStart).writes_from, kChartedStart - 15min);
   incident.analysis->cause_since = kChartedStart - 72h;
   EXPECT_EQ(charts_of(incident, kChartedStart).writes_from, kChartedStart - 35min);
+  incident.outages = {.ended = {{kChartedStart, kChartedStart + 1min},
+                                {kChartedStart + 3min, kChartedStart + 4min}}};
+  incident.ended_at = kChartedStart + 5min;
+  EXPECT_EQ(charts_of(incident, kChartedStart + 1h).writes_to, kChartedStart + 3min);
 }
 
 }  // namespace
