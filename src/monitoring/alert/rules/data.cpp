@@ -165,8 +165,8 @@ std::vector<Rule> data_rules() {
                    .past = {"Many keys were deleted.",
                             "Applications that needed these keys may have failed."}},
        .ended = {Condition::kNone,
-                 "The deletion in {cluster} is no longer reported. This does not mean that the "
-                 "keys were restored."},
+                 "The deletion in {cluster} is no longer reported. If its keys are still missing, "
+                 "`etcd-monitor ctl deletions` shows how to undo it."},
        .next = without_command("If this was an accident, `etcd-monitor ctl deletions` shows what "
                                "can be restored."),
        .chart = only(model::Metric::kKeys),

@@ -24,7 +24,7 @@ Finding finding_of(const std::string& cluster, std::string_view version, const R
                   .value = static_cast<double>(faults.size())};
   finding.summary = fmt::format("The cluster {} runs etcd {}, which has {}", cluster, version,
                                 describe_faults(release, traits));
-  finding.detail = fmt::format("{} of them can affect {}: ", faults.size(), members);
+  finding.detail = fmt::format("{} of the known bugs can affect {}: ", faults.size(), members);
   for (std::size_t i = 0; i < faults.size(); ++i)
     finding.detail.append(i == 0 ? "" : "; ").append(faults[i]->text);
   finding.detail += '.';
