@@ -20,7 +20,6 @@ namespace {
 
 using namespace std::chrono_literals;
 using model::Check;
-using model::Headline;
 using model::Impact;
 using model::Severity;
 using model::Tone;
