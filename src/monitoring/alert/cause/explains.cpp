@@ -259,8 +259,12 @@ bool explains(const model::RecordedCause& cause, const ProblemRef& effect) {
   // Which member a cause of the whole cluster hits, only a diagnosis can say.
   if (key.members.empty() && !is_diagnosed) fit = Fit(products_of(key), false, effect.kind);
   fit.sustains = fit.sustains || is_diagnosed;
+  // A cut is found within seconds, so it is not the late answer to why requests were slow before.
+  const bool is_next_fault =
+      key.culprit == model::culprits::kCut && effect.kind == ProblemKind::kSlowRequests;
+  const bool may_be_late = is_diagnosed && !is_next_fault;
   return times_fit(fit, cause.since, cause.until, effect,
-                   is_diagnosed ? std::nullopt : std::optional<Duration>(kDiagnosedWithin));
+                   may_be_late ? std::nullopt : std::optional<Duration>(kDiagnosedWithin));
 }
 
 bool can_produce(const ProblemRef& cause, const ProblemRef& effect) {

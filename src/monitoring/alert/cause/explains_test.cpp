@@ -47,6 +47,8 @@ TEST(Explains, NeedsKindMembersAndTimes) {
       {"a slow one is no outage", recorded(disk, 0s), "QuorumLost", "", false},
       {"stalled ones are", recorded(stall, 0s), "QuorumLost", "", true},
       {"a partition deletes nothing", recorded(cut, -1min), "KeysDeleted", "", false},
+      {"nor did it slow reads before", recorded(cut, 2min, {}, {"0a"}), "HighLatency", "m1", false},
+      {"but it may as it begins", recorded(cut, 5s, {}, {"0a"}), "HighLatency", "m1", true},
       {"a rule of a user", recorded(disk, 0s), "MyRule", "m1", false},
       {"latency is measured late", recorded(disk, -2min, -1min), "HighLatency", "m1", true},
       {"a disk stalls its member", recorded(disk, 0s), "MemberFlapping", "m1", true},
