@@ -187,9 +187,7 @@ function IncidentRows({ incident, related, selected, onSilence }: RowProps) {
         <td className="wrap">
           <Words headline={headline} href={known ? incidentAddress(incident.id) : alertAddress(first.id)} />
         </td>
-        <td className="num">
-          {length ?? (isOver ? UNKNOWN : <Age since={began} />)}
-        </td>
+        <td className="num">{length ?? (isOver ? UNKNOWN : <Age since={began} />)}</td>
         <td className="num">{channels.length > 0 ? channels.join(", ") : "not sent"}</td>
       </tr>
       <tr className={`more ${marked}`}>
