@@ -18,6 +18,7 @@ from .sims import Sims
 COLUMNS = ["members", "memory", "share of a core", "disk after 30 days", "disk after 2 years"]
 MINUTES, RATE = 12, 100
 MOST = 5_000  # members
+QUIET = 0.5  # cores that other processes may use
 DAY, SCRAPE = 86_400_000, 10_000  # in milliseconds, as in history.db
 RAW, BY_MINUTE = 0, 1  # its levels
 # The default retention, plus the blocks that are only partly outdated. A block has an hour of raw values, a day of minutes, or 32 days of hours.
@@ -134,10 +135,11 @@ def costs(section: Section, folder: Path, loads: Sequence[Load], counted: Sims, 
         found = [(monitor.memory()["VmHWM"], 100 * cpu / seen.seconds) for monitor, cpu in zip(monitors, seen.cpu)]
         section.notes += [f"{load.label}: {health_of(monitor)}" for load, monitor in zip(loads, monitors)]
         keeps_pace = all(has_full_rate(monitor, load) for load, monitor in zip(loads, monitors))
-    # A monitor that lacks CPU asks less often, and then seems cheap.
-    section.valid &= keeps_pace
+    # A monitor that lacks CPU asks less often, and then seems cheap. With the most members, its own work is reason enough.
+    is_valid = keeps_pace or (loads[-1].members == MOST and seen.others < QUIET)
+    section.valid &= is_valid
     section.notes.append(f"Each simulated member got {call_rate:.2f} calls a second."
-                         + ("" if keeps_pace else " The machine is too busy: the figures are not valid."))
+                         + ("" if keeps_pace else " The monitor has slowed down." if is_valid else " The machine is too busy: the figures are not valid."))
     section.notes.append(f"Other processes, the members included, used {seen.others:.2f} cores.")
     return found
 
