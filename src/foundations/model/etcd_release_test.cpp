@@ -44,6 +44,10 @@ TEST(KnownFaults, EndWithTheReleaseThatFixesThem) {
        kAlone,
        kPlain},
       {"a permission on one key", {{"3.5.32", "3.5.33"}, {"3.7.0", "3.7.1"}}, kWithUsers, kWithTls},
+      {"an empty range end",
+       {{"3.5.36", "3.5.37"}, {"3.6.17", "3.6.18"}, {"3.7.4", "3.7.5"}},
+       kWithUsers,
+       kWithTls},
       {"unbounded TLS handshakes", {{"3.6.13", "3.6.14"}}, kWithTls, kWithUsers},
       {"revoked certificates",
        {{"3.4.25", "3.4.24"}, {"3.5.8", "3.5.7"}, {"3.6.12", "3.6.13"}},
@@ -95,9 +99,9 @@ TEST(KnownFaults, HaveOneCountAndOneTargetForEachRelease) {
     ClusterTraits traits;
     const char* text;
   } table[] = {
-      {{3, 5, 16}, kPlain, "17 known bugs. Upgrade to 3.5.33."},
-      {{3, 5, 16}, {}, "17 known bugs, including 5 security issues. Upgrade to 3.5.33."},
-      {{3, 7, 0}, kWithTls, "2 known bugs, including 1 security issue. Upgrade to 3.7.1."}};
+      {{3, 5, 16}, kPlain, "18 known bugs. Upgrade to 3.5.37."},
+      {{3, 5, 16}, {}, "18 known bugs, including 6 security issues. Upgrade to 3.5.37."},
+      {{3, 7, 0}, kWithTls, "3 known bugs, including 1 security issue. Upgrade to 3.7.5."}};
   for (const auto& [release, traits, text] : table)
     EXPECT_EQ(describe_faults(release, traits), text);
 }

@@ -36,8 +36,8 @@ model::ClusterView running(const std::string& version, std::size_t members = 3) 
 }
 
 struct Cluster {
-  model::ClusterView view = running("3.5.33");
-  const char* target = "3.6.14";
+  model::ClusterView view = running("3.5.37");
+  const char* target = "3.6.18";
   std::vector<MemberSettings> settings{};
   std::optional<bool> uses_authentication = false;
   std::optional<WallTime> last_backup = kToday - 1h;
@@ -115,8 +115,8 @@ INSTANTIATE_TEST_SUITE_P(
         UpgradeCase{"UnknownTarget", [](Cluster& c) { c.target = "3.8"; },
                     "does not know all requirements and bugs of etcd 3.8."},
         UpgradeCase{"UnfinishedUpgrade",
-                    [](Cluster& c) { c.view.observation.members[0].status->version = "3.6.14"; },
-                    "blocks: An earlier upgrade is incomplete: m2 and m3 still run 3.5.33."},
+                    [](Cluster& c) { c.view.observation.members[0].status->version = "3.6.18"; },
+                    "blocks: An earlier upgrade is incomplete: m2 and m3 still run 3.5.37."},
         UpgradeCase{"UnhealthyMember",
                     [](Cluster& c) {
                       model::Verdict verdict;
@@ -125,7 +125,7 @@ INSTANTIATE_TEST_SUITE_P(
                       c.view.assessment.verdicts = {verdict};
                     },
                     "blocks: m3 of shop is down."},
-        UpgradeCase{"SingleMember", [](Cluster& c) { c.view = running("3.5.33", 1); }, ""},
+        UpgradeCase{"SingleMember", [](Cluster& c) { c.view = running("3.5.37", 1); }, ""},
         UpgradeCase{"NoRoomForAFailure",
                     [](Cluster& c) {
                       c.view.assessment.quorum.available = 2;
@@ -161,14 +161,14 @@ INSTANTIATE_TEST_SUITE_P(
                     "blocks: m1 starts with --v2-deprecation=not-yet, which 3.6 does not support"},
         UpgradeCase{"ExperimentalFlagsOf3_7",
                     [](Cluster& c) {
-                      c.view = running("3.6.14");
+                      c.view = running("3.6.18");
                       c.target = "3.7.1";
                       c.settings = {{.member = "m1", .flags = {{"experimental-memory-mlock"}}}};
                     },
                     "m1 starts with --experimental-memory-mlock, which 3.7 does not support"},
         UpgradeCase{"DiscoveryOf3_7",
                     [](Cluster& c) {
-                      c.view = running("3.6.14");
+                      c.view = running("3.6.18");
                       c.target = "3.7.1";
                       c.settings = {{.member = "m1", .flags = {{"discovery=https://a/b"}}}};
                     },
@@ -176,21 +176,21 @@ INSTANTIATE_TEST_SUITE_P(
         UpgradeCase{"OldLogger",
                     [](Cluster& c) {
                       c.view = running("3.4.45");
-                      c.target = "3.5.33";
+                      c.target = "3.5.37";
                       c.settings = {{.member = "m1", .flags = {{"logger=capnslog"}}}};
                     },
                     "blocks: m1 starts with --logger=capnslog, which 3.5 does not support"},
         UpgradeCase{"NewLogger",
                     [](Cluster& c) {
                       c.view = running("3.4.45");
-                      c.target = "3.5.33";
+                      c.target = "3.5.37";
                       c.settings = {{.member = "m1", .flags = {{"logger=zap"}}}};
                     },
                     ""},
         UpgradeCase{"FlagsThatWereRenamedIn3_5",
                     [](Cluster& c) {
                       c.view = running("3.4.45");
-                      c.target = "3.5.33";
+                      c.target = "3.5.37";
                       c.settings = {{.member = "m1",
                                      .flags = {{"experimental-backend-bbolt-freelist-type=array",
                                                 "next-cluster-version-compatible"}}}};
@@ -200,7 +200,7 @@ INSTANTIATE_TEST_SUITE_P(
                     "--next-cluster-version-compatible, which 3.5"},
         UpgradeCase{"LearnerOf3_6",
                     [](Cluster& c) {
-                      c.view = running("3.6.14");
+                      c.view = running("3.6.18");
                       c.target = "3.7.4";
                       c.view.observation.membership.members[2].learner = true;
                     },
@@ -208,7 +208,7 @@ INSTANTIATE_TEST_SUITE_P(
         UpgradeCase{"AuthenticationOf3_4",
                     [](Cluster& c) {
                       c.view = running("3.4.45");
-                      c.target = "3.5.33";
+                      c.target = "3.5.37";
                       c.uses_authentication = true;
                     },
                     "blocks: With authentication enabled, 3.4 and 3.5 members cannot run"},
@@ -222,7 +222,7 @@ INSTANTIATE_TEST_SUITE_P(
         UpgradeCase{"UnknownAuthenticationOf3_4",
                     [](Cluster& c) {
                       c.view = running("3.4.45");
-                      c.target = "3.5.33";
+                      c.target = "3.5.37";
                       c.uses_authentication.reset();
                     },
                     "endangers: It is unknown whether authentication is enabled."},
@@ -249,7 +249,7 @@ INSTANTIATE_TEST_SUITE_P(
         UpgradeCase{"WithinAMinorVersion",
                     [](Cluster& c) {
                       c.view = running("3.5.16");
-                      c.target = "3.5.33";
+                      c.target = "3.5.37";
                     },
                     ""},
         UpgradeCase{"WithinAMinorVersionThatHasNoSafeRelease",
@@ -277,14 +277,14 @@ TEST(UpgradeAdvice, AvoidsReleasesThatPanicOnOldLogEntries) {
     const char* from;
     const char* target;
     bool is_at_risk;
-  } table[] = {{"3.6.14", "3.7", true},    {"3.6.14", "3.7.1", true}, {"3.6.14", "3.7.3", true},
-               {"3.6.14", "3.7.4", false}, {"3.7.0", "3.7.1", false}, {"3.5.33", "3.6", false}};
+  } table[] = {{"3.6.18", "3.7", true},    {"3.6.18", "3.7.1", true}, {"3.6.18", "3.7.3", true},
+               {"3.6.18", "3.7.4", false}, {"3.7.0", "3.7.1", false}, {"3.5.37", "3.6", false}};
   for (const auto& [from, target, is_at_risk] : table) {
     const Cluster cluster{.view = running(from), .target = target};
     EXPECT_EQ(cluster.issues().starts_with("endangers: Before 3.7.4, etcd 3.7 panics"), is_at_risk)
         << from << " to " << target;
   }
-  const auto view = running("3.6.14");
+  const auto view = running("3.6.18");
   for (const auto& issue : check_upgrade({.view = view, .target = {3, 7}}))
     EXPECT_THAT(issue.fix, testing::Not(HasSubstr("3.7.1")));
 }
@@ -295,7 +295,7 @@ TEST(UpgradeAdvice, SaysIfNewBackupsCannotBeVerified) {
     std::optional<bool> can_verify;
     int notes;
   } table[] = {{{3, 6}, false, 1}, {{3, 6}, true, 0}, {{3, 6}, {}, 0}, {{3, 5, 34}, false, 0}};
-  const auto view = running("3.5.33");
+  const auto view = running("3.5.37");
   for (const auto& [target, can_verify, notes] : table) {
     const auto issues =
         check_upgrade({.view = view, .target = target, .can_verify_backups = can_verify});
@@ -322,10 +322,10 @@ TEST(UpgradeAdvice, IsEnough) {
   const struct {
     const char* from;
     const char* target;
-  } table[] = {{"3.4.23", "3.5.33"},
-               {"3.4.3", "3.5.33"},
-               {"3.5.4", "3.6.14"},
-               {"3.5.26", "3.6.14"},
+  } table[] = {{"3.4.23", "3.5.37"},
+               {"3.4.3", "3.5.37"},
+               {"3.5.4", "3.6.18"},
+               {"3.5.26", "3.6.18"},
                {"3.6.4", "3.7.4"}};
   for (const auto& [from, target] : table) {
     SCOPED_TRACE(from);

@@ -371,12 +371,12 @@ TEST(KnownBadVersion, SaysWhichAndWhatIsSafe) {
     const char* says;
   };
   for (const auto& row : {
-           Row{"3.5.2", kWarn, "and can lose data. Upgrade to 3.5.33."},
-           Row{"3.5.16", Severity::kInfo, "Upgrade to 3.5.33."},
-           Row{"3.5.33", kSilent, ""},
+           Row{"3.5.2", kWarn, "and can lose data. Upgrade to 3.5.37."},
+           Row{"3.5.16", Severity::kInfo, "Upgrade to 3.5.37."},
+           Row{"3.5.37", kSilent, ""},
            Row{"3.4.44", Severity::kInfo, "No 3.4 release has all the fixes."},
-           Row{"3.6.13", Severity::kInfo, "Upgrade to 3.6.14."},
-           Row{"3.7.0", Severity::kInfo, "Upgrade to 3.7.1."},
+           Row{"3.6.13", Severity::kInfo, "Upgrade to 3.6.18."},
+           Row{"3.7.0", Severity::kInfo, "Upgrade to 3.7.5."},
            Row{"3.8.0", kSilent, ""},
            Row{"unknown", kSilent, ""},
        }) {

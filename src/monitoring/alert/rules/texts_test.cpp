@@ -190,8 +190,8 @@ const std::vector<TextCase> kTextCases = {
      "The database of prod is no longer filling up with pods. It grew too fast for 30 min."},
     {"KnownBadVersion", [](Scene& s) { s.seen.members[0].status->version = "3.5.16"; },
      [](Scene& s) { s.seen.members[0].status->version = "3.6.99"; },
-     "The cluster prod runs etcd 3.5.16, which has 17 known bugs, including 5 security issues. "
-     "Upgrade to 3.5.33.",
+     "The cluster prod runs etcd 3.5.16, which has 18 known bugs, including 6 security issues. "
+     "Upgrade to 3.5.37.",
      "No member of prod runs etcd 3.5.16 any more. It was reported for 30 min."},
     {"LeaderChanges", change_leader, [](Scene&) {},
      "The leader of prod has changed 5 times within 8 minutes.",

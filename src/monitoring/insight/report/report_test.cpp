@@ -110,7 +110,7 @@ TEST_F(ReportOfAMonth, ListsWhatNeedsWorkByUrgency) {
   EXPECT_EQ(work[0].subject, "certificate of m2 (client url)");
   EXPECT_EQ(work[0].text, "Renew it: it expires in 12 days.");
   EXPECT_EQ(work[1].subject, "etcd 3.5.16 on m1 and m2");
-  EXPECT_THAT(work[1].text, HasSubstr("Upgrade to 3.5.33."));
+  EXPECT_THAT(work[1].text, HasSubstr("Upgrade to 3.5.37."));
   EXPECT_EQ(work[2].subject, "mixed versions");
   EXPECT_EQ(work[3].subject, "backup");
 }
