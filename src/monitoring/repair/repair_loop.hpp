@@ -74,9 +74,12 @@ class RepairLoop {
 
   const RemediationSettings& settings() const { return settings_; }
   const Memory& memory() const { return journal_.memory(); }
-  /// Why a repair that is needed does not begin or continue; empty: nothing waits.
-  std::string waiting_for() const { return waiting_.why; }
-  std::optional<Wait> wait_reason() const { return waiting_.reason; }
+  /// Why a repair that is needed does not begin or continue, as in a Decision.
+  struct Waiting {
+    std::string why{};  ///< empty: nothing waits
+    std::optional<Wait> reason{};
+  };
+  const Waiting& waiting() const { return waiting_; }
   /// Of the current repair, without the step that runs.
   const std::vector<std::string>& next_steps() const { return next_steps_; }
   bool step_runs() const { return step_runs_; }
@@ -84,12 +87,6 @@ class RepairLoop {
   std::string repaired_by() const { return uses_lock() ? lock_->holder() : std::string(); }
 
  private:
-  /// As in a Decision.
-  struct Waiting {
-    std::string why{};
-    std::optional<Wait> reason{};
-  };
-
   /// The client that waits for a requested repair.
   struct Client {
     std::string repair{};

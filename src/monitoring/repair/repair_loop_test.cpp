@@ -210,9 +210,9 @@ TEST(RepairLoop, NoLongerWaitsForAPauseThatWasEnded) {
   ASSERT_EQ(repair.run().state, kRejected);
   repair.run_until_idle();
   auto& loop = repair.monitor().loop();
-  ASSERT_THAT(loop.waiting_for(), HasSubstr("rejected"));
+  ASSERT_THAT(loop.waiting().why, HasSubstr("rejected"));
   ASSERT_TRUE(loop.resume({.by = "ann"}));
-  EXPECT_EQ(loop.waiting_for(), "");
+  EXPECT_EQ(loop.waiting().why, "");
 }
 
 TEST(RepairLoop, MakesABackupBeforeItDeletesTheHistory) {
@@ -313,7 +313,7 @@ TEST(RepairLoop, BeginsNoStepAfterAllRepairsWereStopped) {
         if (ended.ended && ended.state != kDone) {
           EXPECT_EQ(ended.result, "ann has stopped all repairs: maintenance.");
         }
-        EXPECT_THAT(repair.monitor().loop().waiting_for(), HasSubstr("ann has stopped"));
+        EXPECT_THAT(repair.monitor().loop().waiting().why, HasSubstr("ann has stopped"));
         // What is left is found out again.
         repair.monitor().stopped.clear();
         repair.allow_steps();
@@ -531,7 +531,7 @@ TEST(RepairLoop, AwaitsDecisionsOfOtherMonitorsAfterAnOutageOfRedis) {
   const auto evaluate = [&] {
     cluster.advance(5s);
     monitor.evaluate();
-    return monitor.loop().waiting_for();
+    return monitor.loop().waiting().why;
   };
   for (int tick = 0; tick < 12; ++tick) EXPECT_EQ(evaluate(), "maintenance");
   monitor.stopped.clear();

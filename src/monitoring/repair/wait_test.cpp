@@ -97,7 +97,7 @@ struct Site {
     return memory().current && memory().current->state == Plan::State::kProposed;
   }
   bool waits_for(Wait reason) {
-    return monitor.loop().wait_reason() == reason ||
+    return monitor.loop().waiting().reason == reason ||
            (is_proposed() && std::ranges::count(memory().current->risks, reason) > 0);
   }
   void approve() { ASSERT_TRUE(monitor.loop().handle({.id = memory().current->id, .by = "ann"})); }
@@ -238,7 +238,7 @@ void expect_notice(const WaitDefinition& row, const WaitCase& c) {
   }
   site.need(c.kind);
   ASSERT_TRUE(site.run_until([&] { return site.waits_for(row.reason); }))
-      << site.monitor.loop().waiting_for();
+      << site.monitor.loop().waiting().why;
   if (c.kind == Kind::kRecoverSpace && row.reason != Wait::kSettling) {
     EXPECT_TRUE(site.monitor.readiness.recovery_waits_for) << "the alert has to name it";
   }
@@ -256,7 +256,7 @@ void expect_notice(const WaitDefinition& row, const WaitCase& c) {
           << "in `mode: auto`, a proposal for a full database comes too late";
       break;
     case Notice::kEnds:
-      EXPECT_TRUE(site.run_until_repaired()) << site.monitor.loop().waiting_for();
+      EXPECT_TRUE(site.run_until_repaired()) << site.monitor.loop().waiting().why;
   }
   EXPECT_THAT(site.cluster.harms(), IsEmpty());
 }
@@ -319,7 +319,7 @@ std::size_t expect_recovery(const std::function<void(Site&)>& cause,
     if (moments++ == killed_at) throw test::Killed();
     return true;
   };
-  EXPECT_TRUE(site.run_until_repaired()) << site.monitor.loop().waiting_for();
+  EXPECT_TRUE(site.run_until_repaired()) << site.monitor.loop().waiting().why;
   EXPECT_THAT(site.cluster.harms(), IsEmpty());
   return moments;
 }

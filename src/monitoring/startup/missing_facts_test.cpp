@@ -12,12 +12,27 @@
 #include <zlib.h>
 
 #include "base/testing/folders.hpp"
+#include "startup/detail/recorded_fields.hpp"
 #include "startup/fixes/needs.hpp"
-#include "startup/recording.hpp"
 
 namespace etcdmon::startup {
 
 namespace {
+
+StartFacts from_recording(std::string_view text) {
+  const auto recording = nlohmann::json::parse(text);
+  StartFacts facts{.run_by = &distribution::find(recording.at("distribution").get<std::string>()),
+                   .was_asked = true,
+                   .first_endpoint = recording.at("first_endpoint").get<std::string>(),
+                   .now = *parse_rfc3339(recording.at("at").get<std::string>())};
+  stored::Reader<StartFormat>::read(recording.at("sites"), facts.sites);
+  for (auto& site : facts.sites) {
+    auto unread = std::move(site.report.unread);
+    site.report = read_host_report(site.report.text, *facts.now);
+    site.report.unread = std::move(unread);
+  }
+  return facts;
+}
 
 std::vector<std::filesystem::path> recording_files() {
   std::vector<std::filesystem::path> files;
@@ -179,9 +194,11 @@ class FullDiagnosis {
   bool is_allowed(const FixStep& step, const StartFacts& fewer) const {
     if (step.site == nullptr) return step.action == Action::kNone;
     const auto& site = facts_.sites.at(static_cast<std::size_t>(step.site - fewer.sites.data()));
-    return std::ranges::any_of(situation_.subjects(), [&](const Subject& subject) {
-      return &subject.site() == &site && are_needs_met(situation_, subject, step.action).is_yes();
-    });
+    Fix fix{"the same step, with all facts", {step}};
+    fix.steps.front().site = &site;
+    const auto is_here = [&site](const Subject& subject) { return &subject.site() == &site; };
+    return std::ranges::any_of(situation_.subjects(), is_here) &&
+           choose_fix(situation_, {fix}).summary == fix.summary;
   }
 
   const StartFacts& facts_;

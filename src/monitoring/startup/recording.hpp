@@ -2,7 +2,6 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 
 #include "startup/facts.hpp"
 
@@ -10,7 +9,5 @@ namespace etcdmon::startup {
 
 /// It has the members' logs, which may contain secrets. It lacks `commands`.
 std::string to_recording(const StartFacts& facts);
-/// Throws if the text is not a recording.
-StartFacts from_recording(std::string_view text);
 
 }  // namespace etcdmon::startup

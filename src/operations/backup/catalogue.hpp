@@ -98,7 +98,6 @@ class Catalogue {
   const std::vector<History>& histories() const { return histories_; }
   /// Without those of foreign histories, and without the discarded ones.
   const StoredFiles& files() const { return files_; }
-  const StoredFiles& foreign_files() const { return foreign_; }
   /// Of files(), also before a restore.
   const Coverage& coverage() const { return coverage_; }
   /// Errors: kFailedPrecondition: the folder has two clusters, and it is unknown which one is

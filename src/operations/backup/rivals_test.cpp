@@ -135,7 +135,7 @@ TEST(Rivals, AnIdleClusterIsKnownByItsBackupsAlone) {
   folder.back_up(first, 20, 100);
   const Catalogue catalogue(folder.files, {.chains = {first}});
   EXPECT_EQ(catalogue.files().backups.size(), 2U);
-  EXPECT_EQ(catalogue.foreign_files().backups.at(0).name, "2@10");
+  EXPECT_EQ(std::ranges::count(catalogue.files().backups, "2@10", &BackupRecord::name), 0);
 }
 
 TEST(Rivals, TheOtherClusterIsNotALossOfData) {

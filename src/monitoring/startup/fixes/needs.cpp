@@ -199,13 +199,6 @@ std::optional<Fix> withhold(const Situation& situation, const Fix& fix) {
 
 }  // namespace
 
-Fact are_needs_met(const Situation& situation, const Subject& subject, Action action) {
-  auto all = Fact::yes(Source::kAnswer);
-  for (const auto& need : kNeeds)
-    if (need.action == action) all = both(all, need.holds(situation, subject));
-  return all;
-}
-
 Fix choose_fix(const Situation& situation, std::vector<Fix> candidates) {
   Fix chosen;
   for (auto& candidate : candidates) {

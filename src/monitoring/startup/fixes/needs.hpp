@@ -7,9 +7,6 @@
 
 namespace etcdmon::startup {
 
-/// Whether everything holds that `action` needs for this member.
-Fact are_needs_met(const Situation& situation, const Subject& subject, Action action);
-
 /// The first candidate whose needs are all known to hold. If there is none, the result has no step
 /// that changes anything: it says what the last candidate lacks, and how to find that out.
 ///

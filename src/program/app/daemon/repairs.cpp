@@ -116,7 +116,7 @@ std::vector<api::ClusterRepairs> Repairs::repairs() const {
     all.push_back(
         {.cluster = cluster->name(),
          .mode = loop.settings().mode,
-         .waiting_for = loop.waiting_for(),
+         .waiting_for = loop.waiting().why,
          .next_steps = loop.next_steps(),
          .repaired_by = loop.repaired_by(),
          .memory = loop.memory(),
