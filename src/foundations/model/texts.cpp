@@ -4,8 +4,6 @@
 
 #include <fmt/format.h>
 
-#include "model/working_cluster.hpp"
-
 namespace etcdmon::model {
 
 std::string join_names(const std::vector<std::string>& names) {
@@ -36,10 +34,6 @@ std::string describe_margin(const QuorumAssessment& quorum, std::string_view wor
   if (quorum.failures_tolerated == 1)
     return fmt::format("{}, and can lose one more member.", works);
   return fmt::format("{}, and can lose {} more members.", works, quorum.failures_tolerated);
-}
-
-std::string describe_margin(const QuorumAssessment& quorum) {
-  return describe_margin(quorum, kStillWorks);
 }
 
 std::size_t find_word(std::string_view text, std::string_view word) {

@@ -5,7 +5,6 @@
 
 #include "alert/rules/declare.hpp"
 #include "model/texts.hpp"
-#include "model/working_cluster.hpp"
 
 namespace etcdmon::alert {
 

@@ -7,7 +7,6 @@
 #include "collect/judge/checks.hpp"
 #include "collect/judge/links.hpp"
 #include "model/texts.hpp"
-#include "model/working_cluster.hpp"
 
 namespace etcdmon::collect {
 

@@ -6,7 +6,7 @@
 #include "collect/judge/steps.hpp"
 #include "model/peer_finding.hpp"
 #include "model/slow_answer.hpp"
-#include "model/working_cluster.hpp"
+#include "model/texts.hpp"
 
 namespace etcdmon::collect {
 
