@@ -12,7 +12,6 @@
 #include <nlohmann/json.hpp>
 
 #include "app/recorded_fields.hpp"
-#include "base/etcd_error.hpp"
 #include "os/from_chars.hpp"
 
 namespace etcdmon::replay {
@@ -53,7 +52,6 @@ class LineReader {
         this->read(field);
       });
       require(is_known, "unknown field");
-      if constexpr (std::is_same_v<T, Error>) value.reason = etcd_reason_in(value.message);
     }
   }
 

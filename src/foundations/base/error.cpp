@@ -75,6 +75,11 @@ Error with_context(Error error, std::string_view operation) {
   return error;
 }
 
+bool is_certificate_error(const Error& error) {
+  return error.reason >= ErrorReason::kUnknownAuthority &&
+         error.reason <= ErrorReason::kOtherCertificateError;
+}
+
 bool is_retryable(ErrorCode code) {
   switch (code) {
     case ErrorCode::kUnavailable:

@@ -43,7 +43,8 @@ enum class Cause : std::uint8_t {
   kLocal,        ///< this process failed: no descriptors, no memory, shutting down
 };
 
-/// Tells apart errors with the same code and cause. Add a reason only if a caller branches on it.
+/// Tells apart errors with the same code and cause. Add a reason only if a caller branches on it,
+/// and add it at the end: recordings store the numbers.
 enum class ErrorReason : std::uint8_t {
   kNone,
 
@@ -82,20 +83,28 @@ enum class ErrorReason : std::uint8_t {
   kOtherEtcdError,
 
   // This program's errors.
-  kDeadlinePassed,     ///< before the call began, so nothing was sent
-  kCertificate,        ///< a certificate of either side is missing, unreadable or rejected
-  kNoStartTls,         ///< the mail server does not offer it
-  kAddressInUse,       ///< by another program
-  kFileLocked,         ///< by another process
-  kFileDenied,         ///< this user may not read a file of the configuration
-  kUnknownFlag,        ///< on the command line
-  kSessionExpired,     ///< the lease of a lock that was held
-  kUnknownCluster,     ///< no cluster has the given name
-  kNeedsCredential,    ///< for the monitor's API; the message says how to get one
-  kHistoryUnreadable,  ///< the history of keys in a running cluster
-  kNoBackup,           ///< the cluster has none at all
-  kNoSnapshotSource,   ///< no member can send a snapshot
-  kBackupInterrupted,  ///< the message says what became of the backup
+  kDeadlinePassed,             ///< before the call began, so nothing was sent
+  kMayNeedTls,                 ///< the server treats plain text as a TLS port does
+  kMayLackTls,                 ///< the server treats a handshake as a plain port does
+  kUnknownAuthority,           ///< has signed the server's certificate
+  kWrongHostName,              ///< the server's certificate is for other names
+  kNoClientCertificate,        ///< the server requires one
+  kClientCertificateRejected,  ///< although it has not expired
+  kOtherCertificateError,      ///< of either side
+  kMetricsPort,                ///< etcd listens at the address, but for scrapes
+  kPeerPort,                   ///< etcd listens at the address, but for other members
+  kNoStartTls,                 ///< the mail server does not offer it
+  kAddressInUse,               ///< by another program
+  kFileLocked,                 ///< by another process
+  kFileDenied,                 ///< this user may not read a file of the configuration
+  kUnknownFlag,                ///< on the command line
+  kSessionExpired,             ///< the lease of a lock that was held
+  kUnknownCluster,             ///< no cluster has the given name
+  kNeedsCredential,            ///< for the monitor's API; the message says how to get one
+  kHistoryUnreadable,          ///< the history of keys in a running cluster
+  kNoBackup,                   ///< the cluster has none at all
+  kBackupInterrupted,          ///< the message says what became of the backup
+  kEndsWithCommand,            ///< the message suggests a command, which lacks the connection flags
 };
 
 /// Programs decide by `code`, `cause` and `reason`, never by `message`, which is for people: it
@@ -106,6 +115,7 @@ struct Error {
   std::string message = "unset";
   Cause cause = Cause::kNone;
   ErrorReason reason = ErrorReason::kNone;
+  bool is_from_login = false;  ///< the call was not sent, because the login to etcd failed
 
   bool operator==(const Error&) const = default;
 };
@@ -117,6 +127,9 @@ std::string_view name_of(Cause cause);
 
 /// Puts the failed operation before the message: "reading member list of prod-a: <message>".
 Error with_context(Error error, std::string_view operation);
+
+/// True if a certificate of either side is missing, unreadable or rejected.
+bool is_certificate_error(const Error& error);
 
 /// True if the same call may succeed later. Whether it is safe to repeat depends on the call.
 bool is_retryable(ErrorCode code);

@@ -1,6 +1,5 @@
 #include "base/etcd_error.hpp"
 
-#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -68,11 +67,6 @@ ErrorReason etcd_reason_in(std::string_view text) {
     if (text.find(part) != std::string_view::npos) return reason;
   }
   return ErrorReason::kNone;
-}
-
-bool is_etcd_reason(ErrorReason reason) {
-  return reason == ErrorReason::kCallExpired ||
-         std::ranges::count(kEtcdErrorTexts, reason, &EtcdErrorText::reason) > 0;
 }
 
 }  // namespace etcdmon

@@ -12,10 +12,7 @@ namespace etcdmon {
 Error etcd_error(ErrorCode code, std::string message);
 
 /// kNone if `text` contains no error of etcd. Only for text that arrives without an Error, such as
-/// a recording: code that has an Error reads Error::reason.
+/// that of another process: code that has an Error reads Error::reason.
 ErrorReason etcd_reason_in(std::string_view text);
-
-/// True for the reasons that etcd_error() sets.
-bool is_etcd_reason(ErrorReason reason);
 
 }  // namespace etcdmon

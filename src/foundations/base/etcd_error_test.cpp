@@ -32,9 +32,7 @@ TEST(EtcdError, HasTheReasonOfItsText) {
     SCOPED_TRACE(text);
     const Error expected{ErrorCode::kUnknown, text, Cause::kNone, reason};
     EXPECT_EQ(etcd_error(ErrorCode::kUnknown, text), expected);
-    EXPECT_EQ(is_etcd_reason(reason), reason != Reason::kNone);
   }
-  EXPECT_FALSE(is_etcd_reason(Reason::kNoBackup));
 }
 
 TEST(EtcdError, ContextDoesNotChangeTheReason) {

@@ -127,6 +127,7 @@ struct MetricsFacts {
   std::optional<double> leases_expired{};
   std::optional<double> leases_renewed{};
   std::shared_ptr<const Rejections> rejections{};  ///< nullptr: they were not counted
+  std::optional<double> leader_transfers{};  ///< counter of the calls of MoveLeader that succeeded
 };
 
 /// HashKV of one member at one revision.

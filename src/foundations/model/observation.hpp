@@ -24,6 +24,8 @@ struct EndpointFacts {
   std::optional<ClusterId> cluster_id;  ///< of the last answer
   std::optional<Error> last_error;      ///< of the last attempt, if it failed
   bool tried = false;                   ///< it has answered or failed
+  /// What the server advertises, if `url` is its peer port; empty: unknown.
+  std::string client_url{};
 };
 
 /// The member list of the quorum.

@@ -85,6 +85,7 @@ struct MemberAssessment {
   bool receives_snapshot = false;  ///< a peer reports that it is sending one
   /// The monitor's own link to it loses packets, so slow probes say nothing about etcd.
   bool has_lossy_link = false;
+  ErrorReason error_reason = ErrorReason::kNone;  ///< of the error that `reason` quotes
 };
 
 struct QuorumAssessment {
@@ -112,6 +113,8 @@ struct LeaderChange {
   SteadyTime at_steady;
   std::string reason;        ///< "old leader infra1 unreachable (refused)"; empty: unknown
   bool ends_outage = false;  ///< a leader or quorum was missing for longer than an election takes
+  /// A client asked for it with MoveLeader. nullopt: the old leader's next metrics will tell.
+  std::optional<bool> is_requested = false;
 };
 
 struct LeaderAssessment {

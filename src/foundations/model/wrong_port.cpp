@@ -4,35 +4,24 @@
 
 namespace etcdmon::model {
 
-namespace {
-
-constexpr std::string_view kBeforeClientUrl = "its client URL is ";
-
-}  // namespace
-
 std::string_view WrongPort::name() const {
   return kind == Kind::kMetrics ? "etcd's metrics port" : "etcd's peer port";
 }
 
 std::string WrongPort::describe_client_port() const {
   if (client_url.empty()) return "its client port is 2379 by default";
-  return std::string(kBeforeClientUrl) + client_url;
+  return "its client URL is " + client_url;
 }
 
 Error WrongPort::as_error() const {
   return {ErrorCode::kUnavailable, fmt::format("this is {}; {}", name(), describe_client_port()),
-          Cause::kProtocol};
+          Cause::kProtocol,
+          kind == Kind::kMetrics ? ErrorReason::kMetricsPort : ErrorReason::kPeerPort};
 }
 
-std::optional<WrongPort> wrong_port_in(std::string_view message) {
-  if (message.empty()) return std::nullopt;
-  WrongPort port;
-  if (const auto at = message.find(kBeforeClientUrl); at != std::string_view::npos)
-    port.client_url = message.substr(at + kBeforeClientUrl.size());
-  for (const auto kind : {WrongPort::Kind::kMetrics, WrongPort::Kind::kPeer}) {
-    port.kind = kind;
-    if (port.as_error().message == message) return port;
-  }
+std::optional<WrongPort> wrong_port_of(ErrorReason reason) {
+  if (reason == ErrorReason::kMetricsPort) return WrongPort{WrongPort::Kind::kMetrics};
+  if (reason == ErrorReason::kPeerPort) return WrongPort{WrongPort::Kind::kPeer};
   return std::nullopt;
 }
 

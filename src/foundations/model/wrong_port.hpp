@@ -25,7 +25,7 @@ struct WrongPort {
   bool operator==(const WrongPort&) const = default;
 };
 
-/// The reverse of as_error(), for its message; nullopt: it is that of another error.
-std::optional<WrongPort> wrong_port_in(std::string_view message);
+/// The port of an error that as_error() has made, without its client URL; nullopt: another error.
+std::optional<WrongPort> wrong_port_of(ErrorReason reason);
 
 }  // namespace etcdmon::model

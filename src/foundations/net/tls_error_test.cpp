@@ -51,7 +51,7 @@ TEST_P(ExplainTls, InPlainWords) {
   EXPECT_THAT(error.message, HasSubstr(GetParam().want));
   EXPECT_EQ(error.cause, GetParam().cause);
   const bool names_certificate = error.message.find("certificate") != std::string::npos;
-  EXPECT_EQ(error.reason, names_certificate ? ErrorReason::kCertificate : ErrorReason::kNone);
+  EXPECT_EQ(is_certificate_error(error), names_certificate);
 }
 
 INSTANTIATE_TEST_SUITE_P(

@@ -32,8 +32,10 @@ Error ServerPreface::error(std::string_view event) const {
     error.message = "the server uses HTTP/1 instead of HTTP/2: is this the port of another server?";
   } else if (header_.starts_with(kTlsAlert)) {
     error.message = "the server responded with a TLS alert: use https:// for this port";
+    error.reason = ErrorReason::kMayNeedTls;
   } else if (header_.empty() && !tls_) {
     error.message += ": is it a TLS port?";
+    error.reason = ErrorReason::kMayNeedTls;
   }
   return error;
 }

@@ -93,10 +93,13 @@ void PortCheck::describe(model::Observation& observation) const {
   for (const auto& port : ports_) {
     if (!port.found) continue;
     const auto replace = [&port](const std::string& url, std::optional<Error>& error) {
-      if (error && may_be_other_protocol(*error) && same_authority(url, port.url))
-        error = port.found->as_error();
+      if (!error || !may_be_other_protocol(*error) || !same_authority(url, port.url)) return false;
+      error = port.found->as_error();
+      return true;
     };
-    for (auto& endpoint : observation.endpoints) replace(endpoint.url, endpoint.last_error);
+    for (auto& endpoint : observation.endpoints) {
+      if (replace(endpoint.url, endpoint.last_error)) endpoint.client_url = port.found->client_url;
+    }
     for (auto& member : observation.members) {
       replace(member.endpoint, member.connection.last_error);
       if (member.pulse) replace(member.endpoint, member.pulse->error);

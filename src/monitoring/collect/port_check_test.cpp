@@ -28,7 +28,7 @@ TEST(PortCheck, ReadsTheClientUrlFromThePeerPort) {
   for (const auto& row : table) {
     EXPECT_EQ(read_peer_port(row.url, row.page), row.port) << row.page;
     if (!row.port) continue;
-    EXPECT_EQ(model::wrong_port_in(row.port->as_error().message), row.port);
+    EXPECT_EQ(model::wrong_port_of(row.port->as_error().reason), WrongPort{row.port->kind});
   }
 }
 
@@ -54,7 +54,7 @@ TEST(PortCheck, ExplainsOnlyTheErrorsOfThatPort) {
     member.connection.last_error = error;
     check.describe(seen);
     EXPECT_EQ(member.connection.last_error->message, seen.endpoints[0].last_error->message);
-    return model::wrong_port_in(seen.endpoints[0].last_error->message);
+    return model::wrong_port_of(seen.endpoints[0].last_error->reason);
   };
   EXPECT_EQ(shown("a:2381", kSpeaksHttp1), WrongPort{});
   EXPECT_EQ(shown("a:2381", kPortIsClosed), std::nullopt);

@@ -144,6 +144,7 @@ Result<std::vector<SourceMember>> choose_sources(const model::ClusterView& view,
   const auto& seen = view.observation;
   std::vector<Candidate> candidates;
   std::vector<std::string> obstacles;
+  auto reason = ErrorReason::kNone;
   for (const auto& assessment : view.assessment.members) {
     const auto facts = std::ranges::find(seen.members, assessment.id,
                                          [](const auto& member) { return member.entry.id; });
@@ -154,16 +155,19 @@ Result<std::vector<SourceMember>> choose_sources(const model::ClusterView& view,
       candidates.push_back(candidate);
     } else {
       obstacles.push_back(fmt::format("{}: {}", assessment.name, why));
+      if (reason == ErrorReason::kNone) reason = assessment.error_reason;
     }
   }
   if (candidates.empty()) {
-    for (const auto& endpoint : seen.endpoints)
-      if (obstacles.empty() && endpoint.last_error)
-        obstacles.push_back(fmt::format("{}: {}", endpoint.url, endpoint.last_error->message));
+    for (const auto& endpoint : seen.endpoints) {
+      if (!obstacles.empty() || !endpoint.last_error) continue;
+      obstacles.push_back(fmt::format("{}: {}", endpoint.url, endpoint.last_error->message));
+      reason = endpoint.last_error->reason;
+    }
     return Error{ErrorCode::kUnavailable,
                  fmt::format("no member of {} can send a snapshot{}{}", view.cluster,
                              obstacles.empty() ? "" : ": ", fmt::join(obstacles, "; ")),
-                 Cause::kNone, ErrorReason::kNoSnapshotSource};
+                 Cause::kNone, reason};
   }
   std::ranges::sort(candidates, {}, &Candidate::rank);
   const auto& best = candidates.front();

@@ -6,6 +6,7 @@
 
 #include "async/retry.hpp"
 #include "base/assert.hpp"
+#include "base/connection_fix.hpp"
 #include "base/units.hpp"
 #include "etcd/detail/token_source.hpp"
 #include "etcd/detail/unary.hpp"
@@ -78,6 +79,7 @@ struct ClusterConnection::Round {
     failures +=
         fmt::format("{}{}: {}", failed.empty() ? "" : "; ", endpoint.address.url(), error.message);
     failed.push_back(&endpoint);
+    if (is_transport(error) && !connection_fix(error.reason).empty()) fixable = error.reason;
     last = std::move(error);
     --left;
   }
@@ -85,6 +87,7 @@ struct ClusterConnection::Round {
   Error error() const {
     auto all = last;
     if (!is_transport(all)) return all;
+    if (fixable) all.reason = *fixable;
     all.message = failed.size() == 1
                       ? failures
                       : fmt::format("none of {} endpoints responded: {}", failed.size(), failures);
@@ -95,6 +98,7 @@ struct ClusterConnection::Round {
   std::vector<const Endpoint*> failed;
   std::string failures;  ///< the error of each
   Error last;
+  std::optional<ErrorReason> fixable;  ///< of a failure that a flag would fix
 };
 
 ClusterConnection::ClusterConnection(Executor executor, net::Resolver& resolver,

@@ -65,6 +65,7 @@ std::string quorum_summary(std::size_t voters, std::size_t up);
 void add_missing_attributes(ClusterState& state, const wire::MemberListResponse& list);
 
 /// Reads the member list through the quorum, and the status of each member.
+/// Errors: also if a member denies Status, since it would otherwise count as down.
 Task<Result<ClusterState>> read_cluster_state(MemberConnections& connections);
 
 }  // namespace etcdmon::etcd

@@ -68,8 +68,9 @@ class PermissionReport {
     const bool denied = is_not_authorised(error) || is_unknown_user(error);
     const auto failed_login =
         denied && login_.tokens ? last_login_error(*login_.tokens) : std::nullopt;
-    const auto& reason = failed_login ? *failed_login : error;
-    row.message = fmt::format("{}: {}", name_of(reason.code), reason.message);
+    const auto& shown = failed_login ? *failed_login : error;
+    row.message = fmt::format("{}: {}", name_of(shown.code), shown.message);
+    row.reason = shown.reason;
     // A login that was not completed says nothing about the user.
     if (failed_login && (failed_login->cause != Cause::kNone || is_temporary(*failed_login)))
       return;

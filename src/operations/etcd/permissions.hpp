@@ -28,8 +28,9 @@ struct Permission {
   std::string used_for;  ///< "pulse: role, size, raft state"
   bool needed = true;    ///< the monitor makes this call with this login
   Answer answer = Answer::kUnknown;
-  std::string message;  ///< of the error; empty if allowed
-  std::string remedy;   ///< how to grant it; only if denied and needed
+  std::string message;                      ///< of the error; empty if allowed
+  ErrorReason reason = ErrorReason::kNone;  ///< of the error
+  std::string remedy;                       ///< how to grant it; only if denied and needed
 };
 
 /// Calls every RPC that the monitor uses once, at no cost to the member: Status, MemberList, Alarm,

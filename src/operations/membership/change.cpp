@@ -116,7 +116,7 @@ Task<Result<void>> take(etcd::MemberConnections& connections, const Goal& goal, 
   co_return Result<void>{};
 }
 
-bool lacks_permission(const Error& error) {
+bool is_login_insufficient(const Error& error) {
   return etcd::is_not_authorised(error) || etcd::is_unknown_user(error);
 }
 
@@ -125,7 +125,7 @@ bool lacks_permission(const Error& error) {
 Task<Result<void>> check_permission(etcd::MemberConnections& connections) {
   etcd::Auth auth(connections.cluster());
   const auto users = co_await auth.user_list(connections.deadline());
-  if (users || !lacks_permission(users.error())) co_return Result<void>{};
+  if (users || !is_login_insufficient(users.error())) co_return Result<void>{};
   co_return Error{
       ErrorCode::kPermissionDenied,
       fmt::format("{}: membership changes require a user with the root role: --user=root "
@@ -135,7 +135,7 @@ Task<Result<void>> check_permission(etcd::MemberConnections& connections) {
 
 // Waiting does not help.
 bool is_permanent(const Error& error) {
-  return lacks_permission(error) || error.code == ErrorCode::kInvalidArgument ||
+  return is_login_insufficient(error) || error.code == ErrorCode::kInvalidArgument ||
          error.code == ErrorCode::kAborted || error.cause == Cause::kTls;
 }
 

@@ -164,10 +164,12 @@ Result<Goal> goal_without_old_member(const ChangeRequest& request, const Cluster
   const bool is_removed =
       !joining.name.empty() && !joining.peer_urls.empty() && state.voters() % 2 == 0;
   if (added == nullptr && !is_removed) {
-    return invalid(fmt::format(
+    auto error = invalid(fmt::format(
         "no member \"{}\"; {}. If it was removed earlier, add the new one: etcd-monitor member add "
         "{} --peer-urls=URL",
         request.member, list_members(state), joining.name.empty() ? "NAME" : joining.name));
+    error.reason = ErrorReason::kEndsWithCommand;
+    return error;
   }
   if (auto is_free = check_is_free(state, joining, nullptr); !is_free) return is_free.error();
   return Goal{.joining = std::move(joining)};

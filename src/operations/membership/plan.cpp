@@ -78,11 +78,13 @@ bool leads_unreached(const MemberState& member, const ClusterState& state) {
 }
 
 Error refuse_while_silent(std::string_view rule, const MemberState& silent) {
-  return refusal(
+  auto error = refusal(
       fmt::format("{}, and {} is unreachable from this machine: start it, or use a machine that "
                   "can reach it. If it "
                   "is lost, remove it: etcd-monitor member remove {}",
                   rule, silent.title(), silent.name.empty() ? to_hex(silent.id) : silent.name));
+  error.reason = ErrorReason::kEndsWithCommand;
+  return error;
 }
 
 NextStep remove(const MemberState& member, const ClusterState& state) {
@@ -258,6 +260,7 @@ Plan make_plan(const Goal& goal, const ClusterState& state) {
     const auto next = next_step(goal, expected);
     if (!next) {
       plan.refusal = next.error().message;
+      plan.refusal_reason = next.error().reason;
       break;
     }
     if (!*next) break;

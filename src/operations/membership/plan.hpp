@@ -54,6 +54,7 @@ struct PlannedStep {
 struct Plan {
   std::vector<PlannedStep> steps{};  ///< empty: the goal is reached
   std::string refusal{};             ///< why the plan must not begin, and what helps; may be empty
+  ErrorReason refusal_reason = ErrorReason::kNone;
   /// The cluster when the new member starts, for join_settings(); nullopt: no member starts.
   std::optional<etcd::ClusterState> at_start{};
 };

@@ -33,13 +33,7 @@ struct StepFormat {
     fields(input, field);
   }
   ETCDMON_FIELDS(Now, steady, wall);
-  // The evaluation reads only etcd's reasons, which a reader finds again in the message.
-  static void fields(Error& error, const auto& field) {
-    [[maybe_unused]] auto& [code, message, cause, reason] = error;
-    field("code", code);
-    field("message", message);
-    field("cause", cause);
-  }
+  ETCDMON_FIELDS(Error, code, message, cause, reason, is_from_login);
   ETCDMON_FIELDS(Bytes, value);
   ETCDMON_FIELDS(collect::MonitoringOptions, pulse_interval, health_check_interval,
                  metrics_interval, election_timeout, hash_check_interval, latency_probe,
@@ -56,7 +50,7 @@ struct StepFormat {
                  clusters, peer_findings, awaits_peer_ports);
   ETCDMON_FIELDS(model::PeerFinding, member, endpoint, peer_url, name, has_served, sign, awaited,
                  evidence, fault, fix, other_cluster, other_cluster_url);
-  ETCDMON_FIELDS(model::EndpointFacts, url, answered, cluster_id, last_error, tried);
+  ETCDMON_FIELDS(model::EndpointFacts, url, answered, cluster_id, last_error, tried, client_url);
   ETCDMON_FIELDS(model::AlarmEntry, member, type);
   ETCDMON_FIELDS(model::MembershipFacts, members, confirmed_at, changed_at, cluster_id,
                  restored_as);
@@ -83,7 +77,7 @@ struct StepFormat {
                  defrag_inflight, snapshot_apply_inflight, leader_changes_seen, server_id, quota,
                  compact_revision, auth_revision, watchers, leases, client_connections,
                  proposals_pending, commit_index, long_syncs, peers, link_heartbeat_bytes, revision,
-                 put_bytes, leases_expired, leases_renewed, rejections);
+                 put_bytes, leases_expired, leases_renewed, rejections, leader_transfers);
   ETCDMON_FIELDS(model::Rejections, answers_per_second, kinds, latest_per_second);
   ETCDMON_FIELDS(model::Rejections::Kind, code, method, total, per_second);
   ETCDMON_FIELDS(model::MetricsFacts::Peer, id, active, known, disconnected_total,

@@ -42,7 +42,8 @@ inline constexpr int kEndedBySignal = 128;
 struct Exit {
   ExitCode code = ExitCode::kOk;
   std::string message{};
-  ErrorReason reason = ErrorReason::kNone;
+  ErrorReason reason = ErrorReason::kNone;  ///< of the error that the message quotes
+  Cause cause = Cause::kNone;               ///< likewise
 };
 Exit failed(const Error& error);
 Exit bad_arguments(std::string message);

@@ -108,20 +108,25 @@ void close_context(Run& run, Loop& loop) {
   });
 }
 
-// Which limit to raise if a request was refused for its size; empty for other errors.
-std::string_view limit_to_raise(std::string_view error) {
-  const auto says = [error](std::string_view text) {
-    return error.find(text) != std::string_view::npos;
-  };
-  if (says("trying to send message larger than max"))
-    return "Raise --max-request-bytes for this command (default: 2 MiB) and on every etcd member "
-           "(default: 1.5 MiB).";
-  if (says("request is too large"))
-    return "Raise --max-request-bytes on every etcd member (default: 1.5 MiB).";
-  if (says("too many operations in txn request"))
-    return "Use smaller transactions (make-mirror: --max-txn-ops), or raise --max-txn-ops on every "
-           "etcd member (default: 128).";
-  return {};
+// The flag to change; empty: none helps.
+std::string_view fix_for(const Exit& exit) {
+  switch (exit.reason) {
+    case ErrorReason::kMessageTooLarge:
+      if (exit.cause != Cause::kLocal) return {};
+      return "Raise --max-request-bytes for this command (default: 2 MiB) and on every etcd member "
+             "(default: 1.5 MiB).";
+    case ErrorReason::kRequestTooLarge:
+      return "Raise --max-request-bytes on every etcd member (default: 1.5 MiB).";
+    case ErrorReason::kTooManyOperations:
+      return "Use smaller transactions (make-mirror: --max-txn-ops), or raise --max-txn-ops on "
+             "every etcd member (default: 128).";
+    // The flags for a login are those of etcdctl, which differ from the monitor's.
+    case ErrorReason::kNoUser:
+    case ErrorReason::kWrongPassword:
+      return {};
+    default:
+      return connection_fix(exit.reason);
+  }
 }
 
 void print_closing_note(const Request& request) {
@@ -143,12 +148,7 @@ int exit_code(Run& run) {
   if (!run.printer.error().empty()) run.exit = printed(run.printer);
   if (!flushed && run.exit.code == ExitCode::kOk) run.exit = output_closed();
   if (!run.exit.message.empty()) fmt::print(stderr, "Error: {}\n", run.exit.message);
-  if (const auto limit = limit_to_raise(run.exit.message); !limit.empty()) Terminal::note(limit);
-  // Errors of a login are those of etcdctl, whose flags for it differ from the monitor's.
-  // lint: allow(message-search): commands put the error into etcdctl's sentences, which are text
-  const bool is_about_tls = run.exit.message.find("TLS") != std::string::npos;
-  if (const auto fix = connection_fix(run.exit.message); is_about_tls && !fix.empty())
-    Terminal::note(fix);
+  if (const auto fix = fix_for(run.exit); !fix.empty()) Terminal::note(fix);
   return static_cast<int>(run.exit.code);
 }
 
@@ -163,7 +163,7 @@ Exit failed(const Error& error) {
   // etcdctl reports a failed login as a connection error.
   if (const auto message = etcd::login_failure(error))
     return {ExitCode::kBadConnection, std::string(*message)};
-  return {ExitCode::kError, error.message, error.reason};
+  return {ExitCode::kError, error.message, error.reason, error.cause};
 }
 
 Exit bad_arguments(std::string message) {

@@ -270,14 +270,15 @@ Error curl_error(const Transfer& transfer, const std::string& doing) {
     case CURLE_PEER_FAILED_VERIFICATION:
       return make(ErrorCode::kUnavailable, Cause::kTls,
                   fmt::format("its certificate is not accepted ({})", transfer.error),
-                  ErrorReason::kCertificate);
+                  ErrorReason::kOtherCertificateError);
     case CURLE_SSL_CONNECT_ERROR:
       return make(ErrorCode::kUnavailable, Cause::kTls, "TLS handshake failed");
     case CURLE_USE_SSL_FAILED:
       return make(ErrorCode::kUnavailable, Cause::kTls, "the server does not offer STARTTLS",
                   ErrorReason::kNoStartTls);
     case CURLE_SSL_CACERT_BADFILE:
-      return make(ErrorCode::kInvalidArgument, Cause::kLocal, generic, ErrorReason::kCertificate);
+      return make(ErrorCode::kInvalidArgument, Cause::kLocal, generic,
+                  ErrorReason::kOtherCertificateError);
     case CURLE_SSL_CERTPROBLEM:
       return make(ErrorCode::kInvalidArgument, Cause::kLocal, generic);
     case CURLE_GOT_NOTHING:

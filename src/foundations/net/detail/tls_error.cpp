@@ -33,7 +33,12 @@ std::optional<boost::asio::ip::address> parse_address(std::string_view text) {
   return no_address ? std::nullopt : std::optional(address);
 }
 
-std::string wrong_name(const TlsFailure& failure, std::string_view whose) {
+struct Explanation {
+  std::string text;
+  ErrorReason reason = ErrorReason::kOtherCertificateError;
+};
+
+Explanation wrong_name(const TlsFailure& failure, std::string_view whose) {
   const Certificate& refused = *failure.refused;
   // TLS ignores an address in a DNS name, and OpenSSL has compared all other addresses.
   const auto address = parse_address(failure.server_name);
@@ -41,26 +46,27 @@ std::string wrong_name(const TlsFailure& failure, std::string_view whose) {
                              return parse_address(name) == address;
                            });
   if (is_dns_name) {
-    return fmt::format(
+    return {fmt::format(
         "{} has {} as a DNS name, not as an IP address: issue it with the subject alternative "
         "name IP:{}",
-        whose, failure.server_name, failure.server_name);
+        whose, failure.server_name, failure.server_name)};
   }
-  return fmt::format("{} is not valid for {}; it is valid for {}", whose, failure.server_name,
-                     names_of(refused));
+  return {fmt::format("{} is not valid for {}; it is valid for {}", whose, failure.server_name,
+                      names_of(refused)),
+          ErrorReason::kWrongHostName};
 }
 
-std::string refusal(const TlsFailure& failure) {
+Explanation refusal(const TlsFailure& failure) {
   const Certificate& refused = *failure.refused;
   const std::string whose = failure.depth == 0
                                 ? fmt::format("the server's certificate ({})", refused.subject)
                                 : fmt::format("the certificate authority {}", refused.subject);
   switch (failure.verify_error) {
     case X509_V_ERR_CERT_HAS_EXPIRED:
-      return fmt::format("{} expired on {}", whose, to_rfc3339(refused.not_after));
+      return {fmt::format("{} expired on {}", whose, to_rfc3339(refused.not_after))};
     case X509_V_ERR_CERT_NOT_YET_VALID:
-      return fmt::format("{} is not valid before {}: is a clock wrong?", whose,
-                         to_rfc3339(refused.not_before));
+      return {fmt::format("{} is not valid before {}: is a clock wrong?", whose,
+                          to_rfc3339(refused.not_before))};
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
       return wrong_name(failure, whose);
@@ -72,35 +78,41 @@ std::string refusal(const TlsFailure& failure) {
     case X509_V_ERR_CERT_SIGNATURE_FAILURE:
     case X509_V_ERR_CERT_UNTRUSTED: {
       const bool system = failure.options == nullptr || failure.options->ca_file.empty();
-      return fmt::format(
-          "{} is signed by an unknown authority ({}), which is not in {}", whose, refused.issuer,
-          system ? std::string("the system's list of authorities") : failure.options->ca_file);
+      return {fmt::format("{} is signed by an unknown authority ({}), which is not in {}", whose,
+                          refused.issuer,
+                          system ? std::string("the system's list of authorities")
+                                 : failure.options->ca_file),
+              ErrorReason::kUnknownAuthority};
     }
     case X509_V_ERR_INVALID_PURPOSE:
-      return fmt::format("{} is not valid for server authentication (extended key usage)", whose);
+      return {fmt::format("{} is not valid for server authentication (extended key usage)", whose)};
     case X509_V_ERR_EE_KEY_TOO_SMALL:
     case X509_V_ERR_CA_KEY_TOO_SMALL:
     case X509_V_ERR_CA_MD_TOO_WEAK:
-      return fmt::format("{} is too weak ({})", whose,
-                         X509_verify_cert_error_string(failure.verify_error));
+      return {fmt::format("{} is too weak ({})", whose,
+                          X509_verify_cert_error_string(failure.verify_error))};
     default:
-      return fmt::format("{} was refused: {}", whose,
-                         X509_verify_cert_error_string(failure.verify_error));
+      return {fmt::format("{} was refused: {}", whose,
+                          X509_verify_cert_error_string(failure.verify_error))};
   }
 }
 
 // The server's TLS alert, and what the client certificate itself shows.
-std::string rejected_own(const TlsFailure& failure, std::string_view why, WallTime now) {
-  if (failure.own == nullptr) return "the server requires a client certificate, but none is set";
+Explanation rejected_own(const TlsFailure& failure, std::string_view why, WallTime now) {
+  if (failure.own == nullptr)
+    return {"the server requires a client certificate, but none is set",
+            ErrorReason::kNoClientCertificate};
   if (failure.own->not_after < now) {
-    return fmt::format("the server rejected our client certificate ({}), which expired on {}",
-                       failure.own->subject, to_rfc3339(failure.own->not_after));
+    return {fmt::format("the server rejected our client certificate ({}), which expired on {}",
+                        failure.own->subject, to_rfc3339(failure.own->not_after))};
   }
-  return fmt::format("the server rejected our client certificate ({}): {}", failure.own->subject,
-                     why);
+  return {
+      fmt::format("the server rejected our client certificate ({}): {}", failure.own->subject, why),
+      failure.alert == SSL_AD_CERTIFICATE_EXPIRED ? ErrorReason::kOtherCertificateError
+                                                  : ErrorReason::kClientCertificateRejected};
 }
 
-std::string alert_text(const TlsFailure& failure, WallTime now) {
+Explanation explain_alert(const TlsFailure& failure, WallTime now) {
   switch (failure.alert) {
     case SSL_AD_CERTIFICATE_REQUIRED:
     case SSL_AD_BAD_CERTIFICATE:
@@ -118,19 +130,21 @@ std::string alert_text(const TlsFailure& failure, WallTime now) {
     case SSL_AD_UNKNOWN_CA:
       return rejected_own(failure, "the server does not trust the authority that signed it", now);
     case SSL_AD_HANDSHAKE_FAILURE:
-      return failure.own == nullptr
-                 ? "the server refused the handshake; perhaps it requires a client certificate"
-                 : "the server refused the handshake: no cipher or certificate is supported by "
-                   "both sides";
+      if (failure.own == nullptr)
+        return {"the server refused the handshake; perhaps it requires a client certificate",
+                ErrorReason::kNoClientCertificate};
+      return {
+          "the server refused the handshake: no cipher or certificate is supported by both sides"};
     case SSL_AD_PROTOCOL_VERSION:
-      return "the server speaks neither TLS 1.2 nor TLS 1.3";
+      return {"the server speaks neither TLS 1.2 nor TLS 1.3", ErrorReason::kNone};
     case SSL_AD_UNRECOGNIZED_NAME:
-      return fmt::format("the server has no certificate for {}", failure.server_name);
+      return {fmt::format("the server has no certificate for {}", failure.server_name)};
     case SSL_AD_NO_APPLICATION_PROTOCOL:
-      return "the peer does not speak h2";
+      return {"the peer does not speak h2", ErrorReason::kNone};
     default:
-      return fmt::format("the server ended TLS with the alert \"{}\"",
-                         SSL_alert_desc_string_long(failure.alert));
+      return {fmt::format("the server ended TLS with the alert \"{}\"",
+                          SSL_alert_desc_string_long(failure.alert)),
+              ErrorReason::kNone};
   }
 }
 
@@ -140,41 +154,24 @@ bool is_tls(std::string_view bytes) {
   return first >= 20 && first <= 24 && (bytes.size() < 2 || bytes[1] == 3);
 }
 
-ErrorReason reason_of_alert(int alert) {
-  switch (alert) {
-    case SSL_AD_CERTIFICATE_REQUIRED:
-    case SSL_AD_BAD_CERTIFICATE:
-    case SSL_AD_CERTIFICATE_EXPIRED:
-    case SSL_AD_CERTIFICATE_REVOKED:
-    case SSL_AD_CERTIFICATE_UNKNOWN:
-    case SSL_AD_UNSUPPORTED_CERTIFICATE:
-    case SSL_AD_UNKNOWN_CA:
-    case SSL_AD_HANDSHAKE_FAILURE:
-    case SSL_AD_UNRECOGNIZED_NAME:
-      return ErrorReason::kCertificate;
-    default:
-      return ErrorReason::kNone;
-  }
-}
-
-Error tls(std::string_view doing, std::string_view what, ErrorReason reason = ErrorReason::kNone) {
-  return Error{ErrorCode::kUnavailable, fmt::format("{}: TLS: {}", doing, what), Cause::kTls,
-               reason};
+Error tls(std::string_view doing, const Explanation& why) {
+  return Error{ErrorCode::kUnavailable, fmt::format("{}: TLS: {}", doing, why.text), Cause::kTls,
+               why.reason};
 }
 
 }  // namespace
 
 Error explain(std::string_view doing, const TlsFailure& failure, WallTime now) {
-  if (failure.refused && failure.verify_error != X509_V_OK)
-    return tls(doing, refusal(failure), ErrorReason::kCertificate);
-  if (failure.alert >= 0)
-    return tls(doing, alert_text(failure, now), reason_of_alert(failure.alert));
+  if (failure.refused && failure.verify_error != X509_V_OK) return tls(doing, refusal(failure));
+  if (failure.alert >= 0) return tls(doing, explain_alert(failure, now));
   if (!failure.first_bytes.empty() && !is_tls(failure.first_bytes)) {
-    return tls(doing, "the peer does not speak TLS (is it plain http?)");
+    return tls(doing,
+               {"the peer does not speak TLS (is it plain http?)", ErrorReason::kMayLackTls});
   }
   const bool unanswered = failure.in_handshake && failure.first_bytes.empty();
-  const auto* const hung_up =
-      "the peer closed the connection without responding (does it speak TLS?)";
+  const Explanation hung_up{
+      "the peer closed the connection without responding (does it speak TLS?)",
+      ErrorReason::kMayLackTls};
   if (os::native_error(failure.socket_error) == std::errc::connection_reset && unanswered) {
     auto error = tls(doing, hung_up);
     error.cause = Cause::kReset;
@@ -188,7 +185,8 @@ Error explain(std::string_view doing, const TlsFailure& failure, WallTime now) {
                              failure.in_handshake ? "during the TLS handshake" : "unexpectedly"),
                  Cause::kReset};
   }
-  return tls(doing, failure.reason.empty() ? "failed" : failure.reason);
+  return tls(doing,
+             {std::string(failure.reason.empty() ? "failed" : failure.reason), ErrorReason::kNone});
 }
 
 }  // namespace etcdmon::net::detail

@@ -89,7 +89,7 @@ std::string_view fix_of_login(const Error& error) {
       error.cause == Cause::kTimeout ||
       (error.cause == Cause::kNone &&
        (error.code == ErrorCode::kUnavailable || error.code == ErrorCode::kDeadlineExceeded));
-  if (!has_no_answer) return connection_fix(error.message);
+  if (!has_no_answer) return connection_fix(error.reason);
   return "Fix the other problems of the cluster first. etcd did not reject the login, but did not "
          "complete it in time: a login needs a quorum.";
 }
@@ -105,10 +105,11 @@ std::string fix_of_port(const model::WrongPort& port, std::string_view setting) 
       setting, port.name());
 }
 
-std::string fix_of_endpoint(const Error& error) {
-  const auto port = model::wrong_port_in(error.message);
-  return port ? fix_of_port(*port, "`--endpoints` or the monitor's configuration")
-              : std::string(connection_fix(error.message));
+std::string fix_of_endpoint(const model::EndpointFacts& endpoint, const Error& error) {
+  auto port = model::wrong_port_of(error.reason);
+  if (!port) return std::string(connection_fix(error.reason));
+  port->client_url = endpoint.client_url;
+  return fix_of_port(*port, "`--endpoints` or the monitor's configuration");
 }
 
 bool hides_members(const model::EndpointFacts& endpoint, const model::Assessment& assessment) {
@@ -128,7 +129,7 @@ void add_endpoint(const model::EndpointFacts& endpoint, const model::Assessment&
         "Run the monitor where it can reach the members' client URLs, or add a separate address "
         "for each member to its endpoints.");
   if (!endpoint.last_error) return;
-  if (const auto fix = fix_of_endpoint(*endpoint.last_error); !fix.empty())
+  if (const auto fix = fix_of_endpoint(endpoint, *endpoint.last_error); !fix.empty())
     facts.endpoint_fixes.emplace_back(endpoint.url, fix);
   const auto cause = endpoint.last_error->cause;
   if (cause == Cause::kTls) facts.tls_faults.push_back(endpoint.url);
@@ -165,9 +166,7 @@ AdviceFacts advice_facts(const model::Observation& seen, const model::Assessment
   for (std::size_t i = 0; i < count; ++i) {
     if (seen.members[i].entry.id.none()) continue;
     facts.members.push_back(member_of(seen.members[i], assessment.members[i], assessment));
-    if (auto port = model::wrong_port_in(assessment.members[i].reason)) {
-      // It advertises this very address.
-      port->client_url.clear();
+    if (const auto port = model::wrong_port_of(assessment.members[i].error_reason)) {
       const auto& name = facts.members.back().name;
       facts.endpoint_fixes.emplace_back(name,
                                         fix_of_port(*port, "`--advertise-client-urls` of " + name));

@@ -5,7 +5,6 @@
 #include "alert/advice/steps.hpp"
 #include "alert/testing/scene.hpp"
 #include "model/testing/states.hpp"
-#include "model/wrong_port.hpp"
 
 namespace etcdmon::alert {
 namespace {
@@ -40,8 +39,7 @@ TEST(AdviceFacts, NameTheConfiguredEndpointsUntilAMemberIsKnown) {
 TEST(AdviceFacts, NameTheClientPortForAMemberThatAdvertisesAnother) {
   auto scene = Scene::of(3);
   scene.stop(0);
-  scene.assessment.members[0].reason =
-      model::WrongPort{model::WrongPort::Kind::kPeer, "http://infra1:2380"}.as_error().message;
+  scene.assessment.members[0].error_reason = ErrorReason::kPeerPort;
   scene.verdict(model::Check::kMemberUnreachable, model::Severity::kWarning);
   const auto alert = scene.fires("MemberUnreachable", 1h);
   ASSERT_TRUE(alert);

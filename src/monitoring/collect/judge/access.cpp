@@ -31,18 +31,18 @@ bool is_lasting_refusal(const Error& error, std::uint32_t refusals, bool is_sett
 }
 
 // nullopt: the member accepts the monitor's requests.
-std::optional<std::string> refusal_of(const model::MemberFacts& facts, const MemberMemory& member,
-                                      SteadyTime now) {
+std::optional<Error> refusal_of(const model::MemberFacts& facts, const MemberMemory& member,
+                                SteadyTime now) {
   const auto& reach = member.reach;
   const bool is_settled = settled_at(reach, now);
   if (reach.reach == Reach::kNotAuthorised &&
       (!facts.pulse || facts.pulse->ok() ||
        is_lasting_refusal(*facts.pulse->error, reach.error_answers, is_settled)))
-    return reach.reason;
+    return reach.error;
   for (const auto& [read, memory] : {std::tie(facts.linearizable_read, member.linearizable),
                                      std::tie(facts.serializable_read, member.serializable)}) {
     if (is_not_allowed(read) && is_lasting_refusal(*read->error, memory.refusals, is_settled))
-      return read->error->message;
+      return read->error;
   }
   return std::nullopt;
 }
@@ -193,11 +193,10 @@ void report_metrics(const CheckContext& context, std::size_t i, const MemberMemo
 }
 
 std::string describe_refusal(const std::string& cluster, bool monitored, bool login_failed,
-                             std::string_view reason) {
+                             ErrorReason reason) {
   const std::string_view effect = monitored ? "some checks are missing" : "it is not monitored";
   if (login_failed) return fmt::format("This monitor cannot log in to {}, so {}.", cluster, effect);
-  // Requests without a token are answered so.
-  if (reason.find("user name is empty") != std::string_view::npos)
+  if (reason == ErrorReason::kNoUser)
     return fmt::format("{} requires a login, and this monitor has no credentials, so {}.", cluster,
                        effect);
   return fmt::format("This monitor's user lacks permissions on {}, so {}.", cluster, effect);
@@ -207,7 +206,7 @@ std::string describe_refusal(const std::string& cluster, bool monitored, bool lo
 void report_authorisation(const CheckContext& context, VerdictCollector& verdicts) {
   const auto& login = context.input.observation.login_error;
   std::vector<std::string> names;
-  std::string why;
+  Error why;
   for (std::size_t i = 0; i < context.memory.members.size(); ++i) {
     const auto& subject = context.input.subjects[i];
     const auto& facts = *subject.facts;
@@ -215,16 +214,16 @@ void report_authorisation(const CheckContext& context, VerdictCollector& verdict
     auto refusal = refusal_of(facts, context.memory.members[i], context.input.now);
     if (!refusal) continue;
     // Its request failed for lack of a login, which has succeeded since.
-    if (!login && etcd::login_failure({ErrorCode::kUnauthenticated, *refusal})) continue;
+    if (!login && refusal->is_from_login) continue;
     why = *std::move(refusal);
     names.push_back(subject.label);
   }
   if (names.empty() && !login) return;
-  if (login) why = login->message;
+  if (login) why = *login;
   const bool monitored = std::ranges::any_of(context.input.subjects, &Subject::identified);
   verdicts.add(Check::kNotAuthorised, monitored ? Severity::kWarning : Severity::kCritical,
-               describe_refusal(context.input.cluster(), monitored, login.has_value(), why),
-               fmt::format("{}{}.", names.empty() ? "" : join_names(names) + ": ", why));
+               describe_refusal(context.input.cluster(), monitored, login.has_value(), why.reason),
+               fmt::format("{}{}.", names.empty() ? "" : join_names(names) + ": ", why.message));
 }
 
 }  // namespace

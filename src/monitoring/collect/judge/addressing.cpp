@@ -182,7 +182,7 @@ std::string describe_fault(const std::string& url, const Error& error) {
     case Cause::kRefused:
       return "nothing is listening at " + url;
     case Cause::kProtocol:
-      if (const auto port = model::wrong_port_in(error.message))
+      if (const auto port = model::wrong_port_of(error.reason))
         return fmt::format("{} is {}, not its client port", url, port->name());
       return fmt::format("the server at {} is not etcd", url);
     case Cause::kTls: {

@@ -226,7 +226,7 @@ std::string_view describe(const ReachMemory& reach) {
   if (reach.is_starting) return "is still starting";
   switch (reach.reach) {
     case model::Reach::kUnreachable:
-      if (model::wrong_port_in(reach.reason))
+      if (reach.error && model::wrong_port_of(reach.error->reason))
         return "cannot be reached: its address is not etcd's client port";
       return describe_unreachable(reach.is_gone ? Cause::kRefused : reach.cause);
     case model::Reach::kHung:

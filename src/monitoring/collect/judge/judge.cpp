@@ -48,6 +48,7 @@ std::vector<model::MemberAssessment> assess_members(const CheckContext& context,
     member.reach = memory.reach.reach;
     member.cause = memory.reach.cause;
     member.reason = memory.reach.reason;
+    if (memory.reach.error) member.error_reason = memory.reach.error->reason;
     member.since = memory.reach.since;
     member.voter = subject.voter;
     member.leader = context.leader.leader && *context.leader.leader == member.id;

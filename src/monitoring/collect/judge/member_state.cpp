@@ -242,6 +242,7 @@ void find_waiting(const JudgeInput& input, std::span<MemberMemory> members) {
     if (!finding->waits() || may_work) continue;
     reach.reach = model::Reach::kUnreachable;
     reach.reason = kNotServingYet;
+    reach.error.reset();
     reach.is_starting = true;
     reach.cannot_join |= !finding->fault.empty();
     reach.undecided = reach.worked_for_peers = reach.is_own_silence = false;

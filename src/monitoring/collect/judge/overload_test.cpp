@@ -130,7 +130,9 @@ TEST_F(Overload, AnOutageEndsWithOneFastReadOrSeveralSlowOnes) {
 }
 
 TEST_F(Overload, ALoginThatTimedOutIsOverOnceAnotherHasSucceeded) {
-  const Error late{ErrorCode::kUnauthenticated, "logging in as monitor: no response in time"};
+  const Error late{.code = ErrorCode::kUnauthenticated,
+                   .message = "logging in as monitor: no response in time",
+                   .is_from_login = true};
   const auto now = cluster_.observation.at.steady;
   cluster_.observation.auth_required = true;
   cluster_.observation.members[0].serializable_read = model::ProbeOutcome{now, now, late};

@@ -30,6 +30,7 @@ struct ReachResult {
   bool silent = false;
   bool is_gone = false;
   bool is_starting = false;
+  std::optional<Error> error{};
 };
 
 // No sign of life from the host: the monitor's own network may be down.
@@ -38,12 +39,20 @@ bool is_host_silent(Cause cause) {
 }
 
 ReachResult as_before(const ReachMemory& memory) {
-  return {memory.reach,  memory.cause,   memory.reason,
-          memory.silent, memory.is_gone, memory.is_starting};
+  return {memory.reach,   memory.cause,       memory.reason, memory.silent,
+          memory.is_gone, memory.is_starting, memory.error};
+}
+
+ReachResult after_error(Reach reach, const Error& error, bool silent = false) {
+  return {.reach = reach,
+          .cause = error.cause,
+          .reason = error.message,
+          .silent = silent,
+          .error = error};
 }
 
 ReachResult unreachable(const Error& error) {
-  return {Reach::kUnreachable, error.cause, error.message, is_host_silent(error.cause)};
+  return after_error(Reach::kUnreachable, error, is_host_silent(error.cause));
 }
 
 bool was_slow(const ReachMemory& memory, const std::optional<model::ProbeOutcome>& request) {
@@ -115,11 +124,11 @@ ReachResult from_silence(const JudgeInput& input, const model::MemberFacts& fact
     return busy(facts);
   }
   const auto misses = facts.missed - memory.missed_before_connect;
-  if (misses < kFailuresAsProof) return {Reach::kSuspect, error.cause, error.message, true};
+  if (misses < kFailuresAsProof) return after_error(Reach::kSuspect, error, true);
   if (facts.connection.state != ConnectionFacts::State::kUp || !is_host_silent(error.cause) ||
       misses_handshakes(input, facts.path, first_miss))
     return unreachable(error);
-  return {Reach::kHung, error.cause, error.message, true};
+  return after_error(Reach::kHung, error, true);
 }
 
 ReachResult from_failed_pulse(const JudgeInput& input, const model::MemberFacts& facts,
@@ -128,9 +137,9 @@ ReachResult from_failed_pulse(const JudgeInput& input, const model::MemberFacts&
   const auto& connection = facts.connection;
   if (connection.state == ConnectionFacts::State::kUp && connection.since > facts.pulse->finished) {
     // There is a new connection, and no request on it has ended yet.
-    return {Reach::kSuspect, error.cause, error.message};
+    return after_error(Reach::kSuspect, error);
   }
-  if (etcd::is_not_authorised(error)) return {Reach::kNotAuthorised, Cause::kNone, error.message};
+  if (etcd::is_not_authorised(error)) return after_error(Reach::kNotAuthorised, error);
   if (etcd::is_unsupported_for_learner(error)) return {Reach::kReachable};
   switch (error.cause) {
     case Cause::kNone:
@@ -153,7 +162,7 @@ ReachResult from_failed_attempt(const model::MemberFacts& facts, const ReachMemo
   if (error.cause == Cause::kLocal) return as_before(memory);
   const bool ended_only = error.cause == Cause::kReset || error.cause == Cause::kGoAway;
   if (ended_only && facts.connection.failures < kFailuresAsProof) {
-    return {Reach::kSuspect, error.cause, error.message};
+    return after_error(Reach::kSuspect, error);
   }
   return unreachable(error);
 }
@@ -460,6 +469,7 @@ void update_memory(const JudgeInput& input, ReachResult found, ReachMemory& memo
   }
   memory.cause = found.cause;
   memory.reason = std::move(found.reason);
+  memory.error = std::move(found.error);
   memory.silent = found.silent;
   memory.is_gone = found.is_gone;
   memory.is_starting = found.is_starting;

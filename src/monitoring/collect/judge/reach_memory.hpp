@@ -65,7 +65,8 @@ struct ReachMemory {
   model::Reach reach = model::Reach::kUnknown;
   Cause cause = Cause::kNone;
   std::string reason;
-  SteadyTime since;  ///< of `reach`
+  std::optional<Error> error;  ///< that `reason` quotes
+  SteadyTime since;            ///< of `reach`
   std::optional<SteadyTime> first_judged;
   Duration shortest_pulse = Duration::max();  ///< of all that were answered
   Duration distance{0};                       ///< as in MemberAssessment

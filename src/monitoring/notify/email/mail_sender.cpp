@@ -36,7 +36,7 @@ std::string_view tls_fix(const net::Mail& mail, const net::MailReply& reply) {
   using enum net::SmtpSecurity;
   constexpr int kMustUseTls = 530;
   constexpr int kPortWithImplicitTls = 465;
-  if (reply.error.reason == ErrorReason::kCertificate)
+  if (is_certificate_error(reply.error))
     return "set the channel's `ca_file` to the CA that signed the server's certificate, and "
            "`smtp_server` to a name in that certificate";
   if (reply.error.reason == ErrorReason::kNoStartTls)

@@ -17,7 +17,7 @@ RestoreVerdict not_restored(const std::string& why) {
 
 // Other handshakes may fail only because a member is starting.
 bool is_about_certificate(const Error& error) {
-  return error.cause == Cause::kTls && error.reason == ErrorReason::kCertificate;
+  return error.cause == Cause::kTls && is_certificate_error(error);
 }
 
 }  // namespace

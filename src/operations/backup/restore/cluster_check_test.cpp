@@ -75,8 +75,8 @@ TEST(RestoredCluster, WaitsForVotersButNotForLearnersOrPermissions) {
   ASSERT_FALSE(partial);
   EXPECT_TRUE(is_worth_waiting(partial.error()));
   EXPECT_FALSE(is_worth_waiting({ErrorCode::kPermissionDenied}));
-  EXPECT_FALSE(is_worth_waiting(
-      {ErrorCode::kUnavailable, "certificate required", Cause::kTls, ErrorReason::kCertificate}));
+  EXPECT_FALSE(is_worth_waiting({ErrorCode::kUnavailable, "certificate required", Cause::kTls,
+                                 ErrorReason::kNoClientCertificate}));
   EXPECT_TRUE(is_worth_waiting({ErrorCode::kUnavailable, "stream truncated", Cause::kTls}));
 }
 

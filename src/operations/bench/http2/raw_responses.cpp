@@ -80,6 +80,7 @@ bool RawTransport::check_first_frame(Payload bytes) {
     error.message = "the server uses HTTP/1 instead of HTTP/2: is this the port of another server?";
   } else if (text.starts_with("\x15\x03")) {
     error.message = "the server responded with a TLS alert: use https:// for this port";
+    error.reason = ErrorReason::kMayNeedTls;
   } else if (text.size() < 4 || static_cast<h2::Type>(text[3]) == h2::Type::kSettings) {
     input_.is_http2 = text.size() >= h2::kFrameHeader;
     return input_.is_http2;

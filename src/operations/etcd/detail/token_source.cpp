@@ -15,6 +15,11 @@ namespace {
 
 constexpr std::string_view kLoggingIn = "logging in as ";
 
+Error as_login_error(Error error, const std::string& user) {
+  error.is_from_login = true;
+  return with_context(std::move(error), std::string(kLoggingIn) + user);
+}
+
 // Retrying a rejected password soon is useless; retrying an overloaded cluster is not.
 constexpr std::chrono::seconds kRefusedWait{30};
 constexpr async::RetryPolicy kLoginBackoff{.base = std::chrono::seconds(2),
@@ -87,12 +92,11 @@ std::shared_ptr<TokenSource> make_fixed_token_source(const Secret& token) {
 }
 
 std::optional<std::string_view> login_failure(const Error& error) {
+  if (!error.is_from_login || error.cause != Cause::kNone) return std::nullopt;
+  constexpr std::string_view kAfterUser = ": ";
   const std::string_view message = error.message;
-  const auto end = message.find(": ");
-  if (error.cause != Cause::kNone || !message.starts_with(kLoggingIn) ||
-      end == std::string_view::npos)
-    return std::nullopt;
-  return message.substr(end + 2);
+  const auto end = message.find(kAfterUser, message.find(kLoggingIn));
+  return end == std::string_view::npos ? message : message.substr(end + kAfterUser.size());
 }
 
 std::optional<Error> last_login_error(const TokenSource& tokens) {
@@ -160,9 +164,9 @@ Task<Result<std::string>> TokenSource::renew(rpc::Connection& connection, std::s
   const bool may_log_in = co_await turns_.wait(address, token_, deadline);
   if (has_token()) co_return current(connection);
   if (!may_log_in) {
-    const auto error = with_context(
+    const auto error = as_login_error(
         {ErrorCode::kDeadlineExceeded, "an earlier attempt is still in progress", Cause::kTimeout},
-        std::string(kLoggingIn) + credentials_.user);
+        credentials_.user);
     if (token_.empty() && !last_error_) last_error_ = error;
     co_return error;
   }
@@ -272,7 +276,7 @@ Task<Result<std::string>> TokenSource::authenticate(rpc::Connection& connection,
     if (message.error().reason == ErrorReason::kAuthNotEnabled) {
       co_return std::string{};
     }
-    co_return with_context(std::move(message).error(), std::string(kLoggingIn) + credentials_.user);
+    co_return as_login_error(std::move(message).error(), credentials_.user);
   }
   wire::AuthenticateResponse response;
   if (!response.ParseFromString(*message)) {

@@ -107,7 +107,7 @@ Task<Result<std::string>> call_authenticated(rpc::Connection& connection,
   if (!renewed && token.empty() &&
       (!is_not_authorised(renewed.error()) || is_unknown_user(response.error())))
     co_return Error{ErrorCode::kUnauthenticated, renewed.error().message, Cause::kNone,
-                    renewed.error().reason};
+                    renewed.error().reason, renewed.error().is_from_login};
   if (!renewed || *renewed == token) co_return response;
   // Empty if authentication was turned off meanwhile: etcd 3.4 then rejects any token.
   metadata.clear();

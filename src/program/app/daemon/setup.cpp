@@ -76,7 +76,7 @@ FeaturePermission judge_monitoring(const std::vector<etcd::Permission>& calls,
     if (!is_denied && !result.is_allowed) continue;
     result.is_allowed = is_denied ? std::optional(false) : std::nullopt;
     result.why = fmt::format("{}: {}", call.rpc, call.message);
-    result.remedy = connection_fix(call.message);
+    result.remedy = connection_fix(call.reason);
     if (result.remedy.empty()) result.remedy = call.remedy;
     if (is_denied) break;
   }

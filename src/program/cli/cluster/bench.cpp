@@ -131,10 +131,10 @@ void print_messages(const bench::BenchmarkMessages& messages) {
 
 // Empty: no flag helps.
 std::string_view connection_fix_of(const model::Observation& seen) {
-  if (seen.login_error) return connection_fix(seen.login_error->message);
+  if (seen.login_error) return connection_fix(seen.login_error->reason);
   for (const auto& endpoint : seen.endpoints) {
     if (!endpoint.last_error) continue;
-    if (const auto fix = connection_fix(endpoint.last_error->message); !fix.empty()) return fix;
+    if (const auto fix = connection_fix(endpoint.last_error->reason); !fix.empty()) return fix;
   }
   return {};
 }
@@ -164,7 +164,7 @@ Result<bench::report::BenchmarkRecord> inspect_and_run(const app::Settings& sett
   auto record = set ? bench::run_benchmark(std::move(plan), hooks, messages) : set.error();
   if (record) return record;
   auto error = std::move(record).error();
-  std::string fix(connection_fix(error.message));
+  std::string fix(connection_fix(error.reason));
   if (fix.empty() && error.code == ErrorCode::kPermissionDenied)
     fix = describe_missing_permission(cluster, prefix);
   if (fix.empty()) fix = connection_fix_of(view->observation);

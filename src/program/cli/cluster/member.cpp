@@ -247,7 +247,8 @@ Exit execute_plan(const MemberRequest& request, const membership::Goal& goal,
     note_progress(request, "Run the same command again when etcd has started.");
     return finish(request, report, Exit::kOk);
   }
-  report.error = with_connection_flags(changed.error().message, request.connection_flags);
+  report.error = with_connection_flags(changed.error().message, changed.error().reason,
+                                       request.connection_flags);
   const bool removed_first =
       goal.joining && goal.leaving_is_down && state && state->find(goal.leaving) == nullptr;
   if (removed_first) {
@@ -322,13 +323,14 @@ Exit change_cluster(MemberRequest& request, const app::ClusterSettings& cluster,
   const auto inspection = inspect_known_members(request, cluster, *connection);
   if (!inspection) {
     const auto& error = inspection.error();
-    return failed({error.code, with_connection_hint(error.message)}, Exit::kFailed);
+    return failed({error.code, with_connection_hint(error)}, Exit::kFailed);
   }
   const auto& [state, goal, refusal, warning] = *inspection;
   const auto& flags = request.connection_flags;
   if (!warning.empty()) print_warning("{}", warning);
   if (!goal)
-    return failed({goal.error().code, with_connection_flags(goal.error().message, flags)},
+    return failed({goal.error().code,
+                   with_connection_flags(goal.error().message, goal.error().reason, flags)},
                   Exit::kUsage);
   if (!refusal.empty()) {
     report.plan.refusal = refusal;
@@ -336,7 +338,8 @@ Exit change_cluster(MemberRequest& request, const app::ClusterSettings& cluster,
   }
   report.quorum = summary_of(state);
   report.plan = membership::make_plan(*goal, state);
-  report.plan.refusal = with_connection_flags(report.plan.refusal, flags);
+  report.plan.refusal =
+      with_connection_flags(report.plan.refusal, report.plan.refusal_reason, flags);
   if (report.plan.at_start)
     report.start = membership::join_settings(*goal->joining, *report.plan.at_start,
                                              request.data_dir, request.run_by->listens_on_loopback);

@@ -97,9 +97,9 @@ std::string add_command(const membership::NewMember& joining,
   return command + repeat_flags(flags);
 }
 
-std::string with_connection_flags(std::string message,
+std::string with_connection_flags(std::string message, ErrorReason reason,
                                   const std::vector<config::FlagValue>& flags) {
-  if (message.find(": etcd-monitor member ") != std::string::npos) message += repeat_flags(flags);
+  if (reason == ErrorReason::kEndsWithCommand) message += repeat_flags(flags);
   return message;
 }
 

@@ -34,8 +34,9 @@ std::string start_text(const MemberReport& report, const distribution::Distribut
 /// but without passwords.
 std::string add_command(const membership::NewMember& joining,
                         const std::vector<config::FlagValue>& flags);
-/// A message of the planner that suggests a `member` command ends with it. That gets these flags.
-std::string with_connection_flags(std::string message, const std::vector<config::FlagValue>& flags);
+/// Adds these flags to a message of the planner that ends with a command.
+std::string with_connection_flags(std::string message, ErrorReason reason,
+                                  const std::vector<config::FlagValue>& flags);
 std::string to_json_text(const MemberReport& report);
 
 }  // namespace etcdmon::cli

@@ -204,7 +204,7 @@ std::string_view fix_for(const MemberPermissions& result) {
     if (!permission.needed) continue;
     if (permission.answer == Permission::Answer::kDenied && login.user.empty())
       return kLoginRequired;
-    if (const auto fix = connection_fix(permission.message); !fix.empty()) return fix;
+    if (const auto fix = connection_fix(permission.reason); !fix.empty()) return fix;
   }
   return {};
 }

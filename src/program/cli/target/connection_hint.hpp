@@ -7,10 +7,10 @@
 
 namespace etcdmon::cli {
 
-/// `message` must be about a call to etcd. It is unchanged if no flag helps.
-inline std::string with_connection_hint(std::string message) {
-  if (const auto fix = connection_fix(message); !fix.empty()) message.append("\n").append(fix);
-  return message;
+/// The error's message, and the fix in a line of its own if a flag helps.
+inline std::string with_connection_hint(const Error& error) {
+  const auto fix = connection_fix(error.reason);
+  return fix.empty() ? error.message : error.message + '\n' + std::string(fix);
 }
 
 }  // namespace etcdmon::cli

@@ -198,8 +198,7 @@ Error MonitorClient::refusal(std::string_view path, const net::HttpReply& reply)
         shown_url());
   else if (reply.status == 401)
     detail += ": the token may have expired or been revoked";
-  // The API has no field that tells a missing credential from a missing role.
-  const bool needs_credential = detail.find("a credential") != std::string::npos;
+  const bool needs_credential = title == "Read-only access";
   return {code_of(reply.status), in_command_line_terms(std::move(detail), choice_.flags),
           Cause::kNone, needs_credential ? ErrorReason::kNeedsCredential : ErrorReason::kNone};
 }

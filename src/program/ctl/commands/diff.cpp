@@ -33,7 +33,7 @@ constexpr auto kDifferent = ExitCode::kError;
 constexpr auto kDiffFailed = ExitCode::kBadConnection;
 
 Exit diff_failed(const Error& error) {
-  return {kDiffFailed, error.message};
+  return {kDiffFailed, error.message, error.reason};
 }
 
 Exit file_with_other_cluster(const FlagValues& flags) {

@@ -37,6 +37,7 @@ struct EndpointReplies {
       Terminal::note(fmt::format("Failed to get the {} of endpoint {} ({})", what,
                                  endpoints[i].name, replies[i].error().message));
       exit.code = ExitCode::kError;
+      exit.reason = replies[i].error().reason;
     }
     return exit;
   }

@@ -17,7 +17,7 @@ namespace etcdmon::ctl {
 namespace {
 
 Exit bad_connection(const Error& error) {
-  return {ExitCode::kBadConnection, error.message};
+  return {ExitCode::kBadConnection, error.message, error.reason};
 }
 
 Parsed<std::int64_t> lease_argument(const Request& request, std::string_view usage) {
@@ -59,7 +59,8 @@ Task<Exit> run_lease_grant(CommandContext& context, const Request& request, Prin
   const auto reply = co_await leases.grant(options, context.deadline());
   if (!reply)
     co_return Exit{ExitCode::kError,
-                   fmt::format("failed to grant lease ({})", reply.error().message)};
+                   fmt::format("failed to grant lease ({})", reply.error().message),
+                   reply.error().reason};
   printer.print(GrantReply{*reply});
   co_return Exit{};
 }
@@ -71,7 +72,8 @@ Task<Exit> run_lease_revoke(CommandContext& context, const Request& request, Pri
   const auto reply = co_await leases.revoke(*id, context.deadline());
   if (!reply)
     co_return Exit{ExitCode::kError,
-                   fmt::format("failed to revoke lease ({})", reply.error().message)};
+                   fmt::format("failed to revoke lease ({})", reply.error().message),
+                   reply.error().reason};
   printer.revoke(*id, *reply);
   co_return Exit{};
 }

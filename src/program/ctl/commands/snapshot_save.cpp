@@ -37,7 +37,7 @@ Task<Exit> run_snapshot_save(CommandContext& context, const Request& request, Pr
   const auto saved =
       co_await etcd::save_snapshot(context.cluster(), context.files(), std::move(options));
   progress.clear();
-  if (!saved) co_return Exit{ExitCode::kInterrupted, saved.error().message};
+  if (!saved) co_return Exit{ExitCode::kInterrupted, saved.error().message, saved.error().reason};
   printer.line(fmt::format("Snapshot saved at {}", request.arguments[0]));
   if (!saved->version.empty()) printer.line(fmt::format("Server version {}", saved->version));
   co_return Exit{};

@@ -3,6 +3,7 @@
 
 #include "api/rest/common.hpp"
 #include "api/rest/pages.hpp"
+#include "base/connection_fix.hpp"
 
 namespace etcdmon::api::rest {
 
@@ -42,16 +43,14 @@ std::string_view link_state(model::ConnectionFacts::State state) {
 }
 
 // The most recent error that no later success has superseded.
-std::string last_error(const MemberFacts& facts) {
-  if (facts.pulse && facts.pulse->error) return facts.pulse->error->message;
-  if (facts.connection.state != model::ConnectionFacts::State::kUp && facts.connection.last_error) {
-    return facts.connection.last_error->message;
+const Error* last_error(const MemberFacts& facts) {
+  if (facts.pulse && facts.pulse->error) return &*facts.pulse->error;
+  if (facts.connection.state != model::ConnectionFacts::State::kUp && facts.connection.last_error)
+    return &*facts.connection.last_error;
+  for (const auto* probe : {&facts.linearizable_read, &facts.serializable_read, &facts.scrape}) {
+    if (*probe && (*probe)->error) return &*(*probe)->error;
   }
-  for (const auto* read : {&facts.linearizable_read, &facts.serializable_read}) {
-    if (*read && (*read)->error) return (*read)->error->message;
-  }
-  if (facts.scrape && facts.scrape->error) return facts.scrape->error->message;
-  return {};
+  return nullptr;
 }
 
 void write_status(JsonWriter& json, const MemberFacts& facts) {
@@ -178,7 +177,9 @@ void write_member(JsonWriter& json, const Now& at, const MemberFacts& facts,
   write_outcome(json, "write_probe", at, facts.write_probe);
   write_metrics_source(json, at, facts);
   write_certificates(json, at, facts);
-  json.member_or_null("last_error", last_error(facts));
+  const auto* const error = last_error(facts);
+  json.member_or_null("last_error", error != nullptr ? error->message : std::string());
+  json.member_or_null("connection_fix", error != nullptr ? connection_fix(error->reason) : "");
   json.end_object();
 }
 

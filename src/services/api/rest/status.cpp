@@ -2,6 +2,7 @@
 #include "api/rest/common.hpp"
 #include "api/rest/maintenance.hpp"
 #include "api/rest/pages.hpp"
+#include "base/connection_fix.hpp"
 
 namespace etcdmon::api::rest {
 
@@ -125,6 +126,8 @@ void write_monitor(JsonWriter& json, const model::Observation& seen) {
   json.member("loop_lag_ms", milliseconds(seen.loop_lag));
   json.member("auth_required", seen.auth_required);
   json.member_or_null("login_error", seen.login_error ? seen.login_error->message : std::string());
+  json.member_or_null("login_fix",
+                      seen.login_error ? connection_fix(seen.login_error->reason) : "");
   json.end_object();
 }
 
@@ -149,6 +152,8 @@ void write_endpoints(JsonWriter& json, const model::Observation& seen) {
     json.end_array();
     json.member_or_null("last_error",
                         endpoint.last_error ? endpoint.last_error->message : std::string());
+    json.member_or_null("connection_fix",
+                        endpoint.last_error ? connection_fix(endpoint.last_error->reason) : "");
     json.end_object();
   }
   json.end_array();

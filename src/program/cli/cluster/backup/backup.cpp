@@ -11,7 +11,6 @@
 #include "app/state_directory.hpp"
 #include "backup/changes/capture_directory.hpp"
 #include "backup/restore_choice.hpp"
-#include "base/etcd_error.hpp"
 #include "cli/cluster/backup/stored_clusters.hpp"
 #include "cli/command/interrupt.hpp"
 #include "cli/target/chosen_cluster.hpp"
@@ -103,11 +102,7 @@ Exit for_each_cluster(const BackupRequest& request, const ClusterWork& work) {
 }
 
 Exit backup_failed(const std::string& cluster, const Error& error) {
-  // The flags for etcd do not fix the connection to a bucket.
-  const bool is_from_etcd =
-      error.reason == ErrorReason::kNoSnapshotSource || is_etcd_reason(error.reason);
-  print_warning("{}: {}", cluster,
-                is_from_etcd ? with_connection_hint(error.message) : error.message);
+  print_warning("{}: {}", cluster, with_connection_hint(error));
   return Exit::kFailed;
 }
 

@@ -157,7 +157,7 @@ TEST(Doctor, JudgesTheMembers) {
        R"({"members": [{"reach": "unknown"}]})",
        {kUnknown, "0 of 1", true}},
       {R"({"endpoints": [{}]})", "{}", {kUnknown, "not found the members yet", true}},
-      {R"({"endpoints": [{"last_error": "it is signed by an unknown authority"}]})",
+      {R"({"endpoints": [{"last_error": "TLS", "connection_fix": "Set tls.ca_file."}]})",
        "{}",
        {kFailed, "tls.ca_file"}},
   };

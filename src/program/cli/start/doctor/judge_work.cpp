@@ -10,7 +10,7 @@
 #include "alert/rules/reported.hpp"
 #include "backup/recent_backup.hpp"
 #include "backup/record.hpp"
-#include "base/connection_fix.hpp"
+#include "base/etcd_error.hpp"
 #include "base/units.hpp"
 #include "model/member.hpp"
 #include "model/texts.hpp"
@@ -42,24 +42,21 @@ bool mentions(const std::string& text, std::string_view part) {
   return text.find(part) != std::string::npos;
 }
 
-std::string fix_for_connection(const std::string& error, std::string_view otherwise) {
-  const auto fix = connection_fix(error);
-  return std::string(fix.empty() ? otherwise : fix);
-}
-
 Finding judge_endpoints(const openapi::ClusterStatus& status) {
   const auto& endpoints = status.endpoints;
   const auto has_failed = [](const openapi::Endpoint& one) { return !one.last_error.empty(); };
   auto error = status.monitor.login_error;
-  if (error.empty() && !endpoints.empty() && std::ranges::all_of(endpoints, has_failed))
+  auto fix = status.monitor.login_fix;
+  if (error.empty() && !endpoints.empty() && std::ranges::all_of(endpoints, has_failed)) {
     error = endpoints.front().last_error;
+    fix = endpoints.front().connection_fix;
+  }
   if (error.empty()) {
     return pending(unknown("The monitor has not found the members yet.",
                            "Check `endpoints`, and see `etcd-monitor status`."));
   }
-  return failed(
-      fmt::format("The monitor does not see any member: {}.", error),
-      fix_for_connection(error, "Check `endpoints`, and that the monitor can reach etcd there."));
+  if (fix.empty()) fix = "Check `endpoints`, and that the monitor can reach etcd there.";
+  return failed(fmt::format("The monitor does not see any member: {}.", error), std::move(fix));
 }
 
 Finding judge_unseen_member(const openapi::Member& member, const std::string& count) {
@@ -69,16 +66,17 @@ Finding judge_unseen_member(const openapi::Member& member, const std::string& co
   if (member.reach == "unknown" || member.reach == "suspect" || member.reach == "backend_busy" ||
       member.reach == "defragmenting")
     return pending(unknown(summary, "See `etcd-monitor status`."));
-  const auto otherwise =
+  if (!member.connection_fix.empty()) return failed(summary, member.connection_fix);
+  if (member.reach == "not_authorised") return failed(summary, "See the permissions.");
+  auto fix =
       member.state == "down"
           ? fmt::format("Start {}; `etcd-monitor status` has the steps.", member.name)
           : fmt::format("Make sure that {} is running, and that the monitor can reach it at {}.",
                         member.name, fmt::join(member.client_urls, " or "));
-  return failed(summary, fix_for_connection(error, member.reach == "not_authorised"
-                                                       ? "See the permissions."
-                                                       : std::string_view(otherwise)));
+  return failed(summary, std::move(fix));
 }
 
+// Backups run in processes of their own, and their records keep only the text of an error.
 std::string fix_for_backups(const std::string& error) {
   if (mentions(error, backup::kNeedsEtcd)) {
     return "Install etcd, etcdctl and etcdutl of that version where the monitor runs: in its PATH, "
@@ -297,7 +295,7 @@ Finding judge_backups(const openapi::Backups& page, const openapi::Setup& setup,
     const auto summary = fmt::format("{} is verified, but later changes are not being stored: {}.",
                                      newest->name, why);
     // The backup shows that etcd accepts the login now, and the capture retries it every minute.
-    if (mentions(why, "etcdserver: permission denied")) return waiting(summary);
+    if (etcd_reason_in(why) == ErrorReason::kPermissionDenied) return waiting(summary);
     return failed(summary, fix_for_backups(why));
   }
   return passed(fmt::format("{} is verified: it was restored as a test.", newest->name));
