@@ -23,6 +23,7 @@ struct LeaderChangeFormat {
     field("at", change.at, stored::kUnixNanos);
     field.optional("reason", change.reason);
     field.optional("ends_outage", change.ends_outage);
+    field.optional("is_requested", change.is_requested);
   }
 };
 

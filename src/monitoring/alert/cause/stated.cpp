@@ -90,9 +90,11 @@ Diagnosis find_elections(const Measurements& cluster) {
   if (cluster.now() - first.at_steady > kElectionsWithin ||
       cluster.now() - last.at_steady > kElectionCounts)
     return {};
-  // Restores and restarts need elections.
+  // Restores, restarts and MoveLeader need elections.
   for (auto i = history.size() - kManyElections + 1; i < history.size(); ++i) {
-    if (history[i].ends_outage || history[i].term <= history[i - 1].term) return {};
+    if (history[i].ends_outage || history[i].is_requested != false ||
+        history[i].term <= history[i - 1].term)
+      return {};
   }
   bool has_witness = false;
   for (std::size_t i = 0; i < cluster.size(); ++i) {

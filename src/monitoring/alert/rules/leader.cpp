@@ -61,8 +61,9 @@ void say_changes(const Breach& breach, Finding& out) {
       fmt::format("The leader of {} has changed {}.", breach.cluster(), describe_changes(changes));
   out.detail = describe_last_change(breach.input);
   const auto all = std::ranges::count_if(
-      breach.input.assessment.leader.history,
-      [&changes](const model::LeaderChange& one) { return one.at_steady >= changes.front(); });
+      breach.input.assessment.leader.history, [&changes](const model::LeaderChange& one) {
+        return one.at_steady >= changes.front() && one.is_requested == false;
+      });
   if (all > std::ssize(changes)) {
     out.detail += fmt::format("{}With the changes after restarts and outages, there were {}.",
                               out.detail.empty() ? "" : " ", all);

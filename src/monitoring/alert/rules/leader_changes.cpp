@@ -49,7 +49,8 @@ std::vector<SteadyTime> unplanned_changes(const RuleInput& input, SteadyTime fro
   for (const auto& change : all) {
     const bool is_planned = std::ranges::count(all, change.from, &LeaderChange::from) == 1 &&
                             has_stopped(input, change);
-    if (!is_planned && !change.ends_outage) times.push_back(change.at_steady);
+    if (!is_planned && !change.ends_outage && change.is_requested == false)
+      times.push_back(change.at_steady);
   }
   return times;
 }

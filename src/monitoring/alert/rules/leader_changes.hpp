@@ -10,7 +10,8 @@
 namespace etcdmon::alert {
 
 /// Times of the changes since `from`, oldest first. Those of an upgrade are left out: it takes the
-/// leadership from each member once, by a restart. So are those that end an outage.
+/// leadership from each member once, by a restart. So are those that end an outage, and those
+/// that a client may have asked for.
 std::vector<SteadyTime> unplanned_changes(const RuleInput& input, SteadyTime from);
 
 /// Those within `window` before the last one. Empty if the leader has been stable since then.

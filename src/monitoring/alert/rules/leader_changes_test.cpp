@@ -74,6 +74,19 @@ const std::vector<ChangeCase> kChangeCases = {
 INSTANTIATE_TEST_SUITE_P(Table, LeaderChanges, testing::ValuesIn(kChangeCases),
                          [](const auto& tested) { return tested.param.name; });
 
+TEST(RequestedLeaderChanges, AreNotCounted) {
+  for (const auto is_requested :
+       {std::optional(false), std::optional(true), std::optional<bool>()}) {
+    auto scene = Scene::of(3);
+    for (const auto ago : {40s, 30s, 20s, 10s}) {
+      scene.assessment.leader.history.push_back(
+          {.at = scene.now.wall - ago, .at_steady = scene.now.steady - ago});
+    }
+    scene.assessment.leader.history.back().is_requested = is_requested;
+    EXPECT_EQ(static_cast<bool>(scene.fires("LeaderChanges", 1min)), is_requested == false);
+  }
+}
+
 // An old leader that is down has its own alert, and may be about to start again.
 TEST(LeaderChange, OfALeaderThatIsDownIsNotCounted) {
   auto scene = Scene::of(5);

@@ -1,5 +1,6 @@
 // Problems of the clients of a cluster.
 #include <algorithm>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -82,7 +83,21 @@ bool remember_puts(const JudgeInput& input, WatchMemory& watches) {
          !input.options.write_probe;
 }
 
+// Leaves out the watches that have only just appeared. The age of the first ones is unknown.
+double count_lasting_watches(double count, SteadyTime now, WatchMemory& watches) {
+  if (!std::exchange(watches.was_counted, true) || count <= watches.usual) {
+    watches.risen_since.reset();
+    return count;
+  }
+  watches.risen_to = watches.risen_since ? std::min(watches.risen_to, count) : count;
+  watches.risen_since = watches.risen_since.value_or(now);
+  if (now - *watches.risen_since < kWatchesUsualAfter) return watches.usual;
+  watches.risen_since.reset();
+  return watches.risen_to;
+}
+
 void remember_watches(double count, bool has_puts, SteadyTime now, WatchMemory& watches) {
+  const double lasting = count_lasting_watches(count, now, watches);
   // If clients still watch and write, the watches that ended may have been those of another client.
   // A single put does not end a loss that was reported.
   const bool has_working_client = count > 0 && has_puts && watches.summary.empty();
@@ -95,8 +110,8 @@ void remember_watches(double count, bool has_puts, SteadyTime now, WatchMemory& 
   }
   watches.gone_since.reset();
   watches.summary.clear();
-  if (count < watches.usual && now - watches.usual_at < kWatchesUsualFor && !is_accepted) return;
-  watches.usual = count;
+  if (lasting < watches.usual && now - watches.usual_at < kWatchesUsualFor && !is_accepted) return;
+  watches.usual = lasting;
   watches.usual_at = now;
 }
 

@@ -138,6 +138,8 @@ inline constexpr std::chrono::hours kUpgradeTakes{1};
 inline constexpr std::chrono::seconds kWatchesGoneFor{60};
 /// After this time, a smaller number is normal.
 inline constexpr std::chrono::minutes kWatchesUsualFor{10};
+/// Further watches become usual when they have lasted this long. Those of a benchmark do not.
+inline constexpr std::chrono::minutes kWatchesUsualAfter{5};
 /// An API server renews its leases every 10 s, each time with a put.
 inline constexpr std::chrono::seconds kLeasesRenewedWithin{20};
 

@@ -132,6 +132,7 @@ std::string change_reason(const JudgeInput& input, std::span<const MemberMemory>
 
 void record(LeaderMemory& memory, model::LeaderChange change) {
   ++memory.changes;
+  change.is_requested.reset();
   if (memory.history.size() >= kHistory) memory.history.erase(memory.history.begin());
   memory.history.push_back(std::move(change));
 }
@@ -318,6 +319,7 @@ model::LeaderAssessment judge_leader(const JudgeInput& input, std::span<MemberMe
                     input.observation.at.steady,
                     "seen only in etcd_server_leader_changes_seen_total", in_outage});
   }
+  find_requested_changes(input, members, memory);
 
   model::LeaderAssessment assessment;
   const Duration claimed = memory.claims_since ? input.now - *memory.claims_since : Duration(0);

@@ -18,6 +18,8 @@
 #include "collect/judge/reach_memory.hpp"
 #include "collect/judge/rejection_memory.hpp"
 #include "collect/judge/stability_memory.hpp"
+#include "collect/judge/transfer_memory.hpp"
+#include "collect/judge/watch_memory.hpp"
 #include "model/event.hpp"
 #include "model/observation.hpp"
 #include "model/verdict.hpp"
@@ -102,6 +104,7 @@ struct MemberMemory {
   std::vector<ShortOutage> outages;  ///< of the last 15 minutes, oldest first (stability.cpp)
   StallMemory stalls;
   ElectionCounter elections;
+  std::optional<TransferCounter> transfers;
   LearnerMemory learner;
   DivergenceMemory divergence;
   ReportedMember reported;
@@ -138,6 +141,7 @@ struct LeaderMemory {
   bool reported_leaderless = false;  ///< the last answer of some voter names no leader
   std::uint64_t changes = 0;
   std::vector<model::LeaderChange> history;
+  std::vector<RequestedTransfers> transfers;
   /// Changes in the last hour before the monitor's restart.
   std::vector<SteadyTime> before_restart;
   std::optional<SteadyTime> claims_since;  ///< since then two members claim leadership
@@ -214,16 +218,6 @@ struct ClusterMemory {
   std::optional<SteadyTime> new_id_at;         ///< when the cluster ID last changed
   bool is_interrupted = false;  ///< a majority has not answered at some time after `seen`
   DataChange unreported = DataChange::kNone;  ///< until events.cpp has read it
-};
-
-/// How many watches the clients have (clients.cpp).
-struct WatchMemory {
-  double usual = 0;
-  SteadyTime usual_at;                   ///< when there were last so many
-  std::optional<SteadyTime> gone_since;  ///< since then there are none, or hardly any
-  std::string summary{};                 ///< of the verdict; empty: there is none
-  std::optional<double> put_bytes{};     ///< the highest counter of any member
-  std::optional<SteadyTime> put_at{};    ///< of the page on which it last grew
 };
 
 using MemberLabels = std::map<MemberId, std::string>;

@@ -54,6 +54,9 @@ bool receives_snapshot(const JudgeInput& input, MemberMemories members, MemberId
 
 model::LeaderAssessment judge_leader(const JudgeInput& input, std::span<MemberMemory> members,
                                      const QuorumMemory& quorum, LeaderMemory& memory);
+/// Decides LeaderChange::is_requested for the history.
+void find_requested_changes(const JudgeInput& input, std::span<MemberMemory> members,
+                            LeaderMemory& memory);
 void remember_commits(const JudgeInput& input, MemberMemories members, const LeaderMemory& leader,
                       CommitMemory& memory);
 void remember_log_progress(const JudgeInput& input, MemberMemories members, LogProgress& progress);

@@ -36,16 +36,21 @@ TEST_P(Watches, AreMissedOnlyIfAllOfManyAreGone) {
 }
 
 const std::vector<WatchCase> kWatchCases = {
-    {"AllApiServersStopped", {{57, 57, 57, 60}, {0, 0, 0, 90}}, true},
-    {"OneAfterTheOther", {{57, 57, 57, 60}, {0, 57, 57, 20}, {0, 0, 57, 20}, {0, 0, 0, 90}}, true},
-    {"AnotherClientRemains", {{57, 57, 57, 60}, {0, 3, 0, 90}}, true},
+    {"AllApiServersStopped", {{57, 57, 57, 330}, {0, 0, 0, 90}}, true},
+    {"OneAfterTheOther", {{57, 57, 57, 330}, {0, 57, 57, 20}, {0, 0, 57, 20}, {0, 0, 0, 90}}, true},
+    {"AnotherClientRemains", {{57, 57, 57, 330}, {0, 3, 0, 90}}, true},
+    {"ABenchmark", {{40, 30, 30, 240}, {0, 0, 0, 300}}, false},
+    {"ABenchmarkBesideIdleClients", {{9, 9, 9, 330}, {900, 900, 900, 240}, {9, 9, 9, 300}}, false},
+    {"AfterABenchmark",
+     {{57, 57, 57, 330}, {900, 900, 900, 60}, {57, 57, 57, 20}, {0, 0, 0, 90}},
+     true},
     {"NeverWatched", {{0, 0, 0, 300}}, false},
-    {"AFewWatches", {{3, 4, 5, 120}, {0, 0, 0, 300}}, false},
+    {"AFewWatches", {{3, 4, 5, 330}, {0, 0, 0, 300}}, false},
     {"ARollingRestart",
-     {{57, 57, 57, 60}, {0, 57, 57, 90}, {57, 0, 57, 90}, {57, 57, 0, 90}, {57, 57, 57, 60}},
+     {{57, 57, 57, 330}, {0, 57, 57, 90}, {57, 0, 57, 90}, {57, 57, 0, 90}, {57, 57, 57, 60}},
      false},
-    {"TheOnlyApiServerRestarts", {{57, 0, 0, 60}, {0, 0, 0, 40}, {57, 0, 0, 60}}, false},
-    {"TheyReturn", {{57, 57, 57, 60}, {0, 0, 0, 50}, {57, 57, 57, 20}, {57, 57, 57, 60}}, false},
+    {"TheOnlyApiServerRestarts", {{57, 0, 0, 330}, {0, 0, 0, 40}, {57, 0, 0, 60}}, false},
+    {"TheyReturn", {{57, 57, 57, 330}, {0, 0, 0, 50}, {57, 57, 57, 20}, {57, 57, 57, 60}}, false},
 };
 
 INSTANTIATE_TEST_SUITE_P(Table, Watches, testing::ValuesIn(kWatchCases),
@@ -73,6 +78,7 @@ TEST(WatchesLost, IsNotReportedWhileClientsWatchAndWrite) {
       }
     };
     run(310, 400);
+    run(310, 400);
     run(row.remaining, row.bytes_per_put);
     EXPECT_EQ(cluster.has(Check::kWatchesLost), row.is_reported) << row.name;
     run(row.remaining, 400);
@@ -80,10 +86,19 @@ TEST(WatchesLost, IsNotReportedWhileClientsWatchAndWrite) {
   }
 }
 
+TEST(WatchesLost, CountsTheWatchesOfTheFirstLookAsUsual) {
+  TestCluster cluster(1);
+  cluster["a"].watchers = 60;
+  cluster.run(31);
+  cluster["a"].watchers = 0;
+  cluster.run(90);
+  EXPECT_TRUE(cluster.has(Check::kWatchesLost));
+}
+
 TEST(WatchesLost, EndsWhenClientsReturn) {
   TestCluster cluster(1);
   cluster["a"].watchers = 60;
-  cluster.run(60);
+  cluster.run(330);
   cluster["a"].watchers = 0;
   cluster.run(90);
   ASSERT_TRUE(cluster.has(Check::kWatchesLost));

@@ -158,6 +158,7 @@ bool set_grpc_group(const Labels& labels, Meaning& out) {
     out.group = group_of_method(*method);
   } else {
     auto code = labels.find("grpc_code").value_or("");
+    if (*method == "MoveLeader" && code == "OK") out.also = Group::kLeaderTransfer;
     if (is_normal_answer(*method, code)) code = "OK";
     out.group = group_of_code(code);
     out.rejection = rejection_of_code(code);

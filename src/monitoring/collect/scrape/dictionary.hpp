@@ -67,7 +67,8 @@ enum class Group : std::uint8_t {
   // Meaning::also of failed requests that etcd times and may refuse at once.
   kFailedRead,
   kFailedWrite,
-  kRejected,  ///< Meaning::also of those in kSucceeded that have one of kRejectionCodes
+  kRejected,        ///< Meaning::also of those in kSucceeded that have one of kRejectionCodes
+  kLeaderTransfer,  ///< Meaning::also of the calls of MoveLeader that succeeded
   // Started and ended streams.
   kStream,    ///< watches and lease keep-alives
   kDownload,  ///< of a snapshot

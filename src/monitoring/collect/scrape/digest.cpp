@@ -223,6 +223,7 @@ model::MetricsFacts Digest::facts(SteadyTime at, std::span<const double> row) co
   facts.defrag_inflight = known_flag(value(Family::kDefragInflight));
   facts.snapshot_apply_inflight = known_flag(value(Family::kSnapshotApplyInflight));
   facts.leader_changes_seen = known(value(Family::kLeaderChanges));
+  facts.leader_transfers = known(this->value(row, Family::kGrpcHandled, Group::kLeaderTransfer));
   if (server_id_ != 0) facts.server_id = MemberId{server_id_};
   const double quota = value(Family::kQuota);
   if (quota >= 0 && quota < 1.8e19) facts.quota = static_cast<std::uint64_t>(quota);

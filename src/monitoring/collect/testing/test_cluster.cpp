@@ -270,6 +270,7 @@ void TestCluster::scrape(SimMember& member, MemberFacts& facts) {
   page.is_leader = member.leader == member.entry.id;
   page.defrag_inflight = member.defragmenting;
   page.watchers = member.watchers;
+  page.leader_transfers = member.leader_transfers;
   page.put_bytes = member.put_bytes;
   page.leases = member.leases;
   page.client_connections = member.connections;

@@ -45,6 +45,7 @@ struct SimMember {
   bool metrics = true;               ///< /metrics can be read
   bool receives_snapshot = false;
   double watchers = 0;
+  std::optional<double> leader_transfers{};
   std::optional<double> put_bytes{};  ///< counter
   double leases = 0;
   double connections = 0;
