@@ -2,6 +2,7 @@
 """lost_data_test.py ETCD_MONITOR: two members come back empty, and the stopped one has the only copy of the data."""
 
 import json
+import os
 import re
 import shlex
 import shutil
@@ -10,6 +11,7 @@ import sys
 import unittest
 from pathlib import Path
 from typing import List
+from unittest import mock
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
 from harness import MonitorCase  # noqa: E402
@@ -44,6 +46,28 @@ class LostData(MonitorCase):
         [line] = re.findall(r"etcd-monitor (incident accept-loss .*)", self.status().stdout)
         return shlex.split(line)
 
+    def assert_that_check_protects_m1(self, *flags: str) -> None:
+        checked = self.command("check", *flags)
+        self.assertEqual(checked.returncode, 1, checked)
+        self.assertRegex(checked.stdout, r"(?s)The cluster has lost its data.*Next: Do not start or replace m1")
+
+    def test_check_knows_the_loss_that_the_monitor_has_reported(self) -> None:
+        self.start_cluster(members=3)
+        self.configure()
+        self.start_monitor()
+        self.lose_data(keys=3)
+        self.printed_acceptance()
+        # Without the configuration, and through an endpoint of its own choice.
+        endpoint = next(each["endpoint"] for each in self.api("cluster/members")["members"] if each["name"] == "m2")
+        with mock.patch.dict(os.environ, ETCD_MONITOR_SERVER=f"http://127.0.0.1:{self.port}"):
+            self.assert_that_check_protects_m1(f"--endpoints={endpoint}")
+        self.monitor.stop()
+        self.assert_that_check_protects_m1(f"--config={self.config}")
+
+        self.start_monitor()
+        self.assertEqual(self.command(*self.printed_acceptance(), "--yes").returncode, 0)
+        self.assertNotIn("Do not start", self.command("check", f"--config={self.config}").stdout)
+
     def test_the_loss_comes_first_until_it_is_accepted(self) -> None:
         self.start_cluster(members=3)
         self.configure()
@@ -56,6 +80,7 @@ class LostData(MonitorCase):
         said = self.status().stdout
         self.assertRegex(said, r"(?s)^prod: The cluster has lost its data.*Next: Do not start or replace m1.*check --hosts")
         self.assertEqual(said.count("revision dropped"), 1, said)
+        self.assert_that_check_protects_m1(f"--config={self.config}")
         for incident in self.api("incidents?state=open")["incidents"]:
             self.assertEqual(self.command("incident", "ack", incident["id"], f"--config={self.config}").returncode, 0)
         unconfirmed = self.command(*accept)

@@ -92,6 +92,10 @@ class ClusterMonitor {
   const std::vector<model::KnownCluster::Displaced>& displaced_clusters() const {
     return collect::displaced_clusters(*evaluator_.state.judged);
   }
+  /// For a single check, from the next step on: the DataLost or DataRolledBack of a monitor.
+  void continue_loss(const model::Alert& alert) {
+    collect::restore_older_data(alert, SystemClock{}.now().steady, *evaluator_.state.judged);
+  }
   /// See collect::note_lost_revision().
   void set_lost_revision(std::int64_t revision) { lost_revision_ = revision; }
   /// Causes a step, from which on the cluster is not called healthy: see model::doubt_health().

@@ -13,6 +13,7 @@
 
 #include "app/cluster_options.hpp"
 #include "app/invocations.hpp"
+#include "async/blocking_pool.hpp"
 #include "async/when_all.hpp"
 #include "base/printable_text.hpp"
 #include "base/shell_word.hpp"
@@ -24,6 +25,7 @@
 #include "cli/status/follow_up.hpp"
 #include "cli/target/census.hpp"
 #include "cli/target/chosen_cluster.hpp"
+#include "cli/target/reported_losses.hpp"
 #include "config/list.hpp"
 #include "etcd/member_connections.hpp"
 #include "prefixes/filling.hpp"
@@ -207,12 +209,38 @@ struct CheckedClusters {
   net::Resolver resolver{loop.get_executor()};
   collect::Schedule schedule{loop.get_executor()};
   async::TaskScope scope;
+  std::optional<async::BlockingPool> pool;
 
   explicit CheckedClusters(const Logger& logger) : scope(loop.get_executor(), logger) {}
 };
 
+bool lacks_member(const CheckedCluster& cluster) {
+  return std::ranges::any_of(cluster.result.view.assessment.members,
+                             [](const auto& member) { return !member.state.is_up(); });
+}
+
+// The next step would start the missing member, which may have the only copy of lost data.
+Task<> add_reported_losses(CheckedClusters& checked, const app::Settings& settings,
+                           const StartUp& start, alert::Thresholds limits) {
+  if (std::ranges::none_of(checked.clusters, lacks_member)) co_return;
+  auto& pool = checked.pool.emplace(async::BlockingPool::Options{.threads = 1});
+  auto reading = pool.run([&start] { return ReportedLosses::read(start); });
+  const auto losses = co_await std::move(reading);
+  for (std::size_t i = 0; losses && i < checked.clusters.size(); ++i) {
+    auto& cluster = checked.clusters[i];
+    const auto id = cluster.result.view.observation.membership.cluster_id;
+    const auto loss = losses->find(settings.clusters[i], id.value_or(ClusterId()));
+    if (!loss || !lacks_member(cluster)) continue;
+    auto& monitor = *cluster.monitor;
+    monitor.continue_loss(*loss);
+    co_await wait_for_next_view(monitor);
+    take_view(*monitor.view(), monitor.rules(), limits, cluster.result);
+  }
+}
+
+// `start`: of a plain check; null after a restore, of which the monitor may not know yet.
 Task<> check_all(CheckedClusters& checked, const app::Settings& settings,
-                 const Flag<Duration>& timeout) {
+                 const Flag<Duration>& timeout, const StartUp* start) {
   auto& loop = checked.loop;
   checked.scope.spawn("schedule", checked.schedule.run());
   std::vector<Task<>> running;
@@ -224,6 +252,7 @@ Task<> check_all(CheckedClusters& checked, const app::Settings& settings,
                                                       checked.resolver, settings.clusters[i])));
   }
   co_await async::when_all(std::move(running));
+  if (start != nullptr) co_await add_reported_losses(checked, settings, *start, limits);
   for (auto& cluster : checked.clusters) {
     auto& silent = cluster.result.silent;
     silent = co_await find_silent_servers(checked.resolver, cluster.monitor->view());
@@ -303,8 +332,8 @@ Result<Exit> check_clusters(const app::Settings& settings, const CheckOptions& o
   auto& checked = *new CheckedClusters(logger);
   auto& loop = checked.loop;
   // A restored cluster may not be at the endpoints of the flags.
-  const auto invocations =
-      request.restore == nullptr ? invocations_of_check(options.start) : nullptr;
+  const auto* const start = request.restore == nullptr ? &options.start : nullptr;
+  const auto invocations = start != nullptr ? invocations_of_check(*start) : nullptr;
   for (const auto& cluster : settings.clusters) {
     std::vector<std::string> warnings;
     ETCDMON_TRY(auto made, cluster_options(settings, cluster, warnings));
@@ -318,7 +347,7 @@ Result<Exit> check_clusters(const app::Settings& settings, const CheckOptions& o
          .election_allowance = allowance_for_elections(made.collect.monitoring),
          .result = {.limits = given_limits(options.given)}});
   }
-  checked.scope.spawn("check", check_all(checked, settings, options.timeout));
+  checked.scope.spawn("check", check_all(checked, settings, options.timeout, start));
   loop.run();
   std::vector<const CheckResult*> results;
   for (const auto& cluster : checked.clusters) results.push_back(&cluster.result);

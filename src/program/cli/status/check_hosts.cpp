@@ -13,13 +13,13 @@
 #include "alert/rules/reported.hpp"
 #include "app/cluster_options.hpp"
 #include "app/invocations.hpp"
-#include "app/state_directory.hpp"
 #include "base/printable_text.hpp"
 #include "base/shell_word.hpp"
 #include "cli/cluster/backup/backup.hpp"
 #include "cli/output/start_text.hpp"
 #include "cli/output/style.hpp"
 #include "cli/target/chosen_cluster.hpp"
+#include "cli/target/reported_losses.hpp"
 #include "os/temporary_file.hpp"
 #include "os/terminal.hpp"
 #include "startup/finding_json.hpp"
@@ -147,7 +147,7 @@ std::string hosts_text(const std::string& cluster, const startup::StartDiagnosis
         "\nHosts are read with ssh, as root or with sudo; --run-with names another program. For "
         "containers, add\n"
         "--distribution=statefulset or docker, and --host with the name of a pod or service.\n";
-  // A plain `check` does not know about the loss, and would say to start the stopped members.
+  // The steps end with a check of their own, and a plain `check` would only lead back here.
   if (!diagnosis.findings.empty() && (facts.loss || facts.is_rolled_back)) return text;
   return text +
          fmt::format("\n{}:\n  {}\n", conclusion_of(diagnosis), facts.commands.run("check", {}));
@@ -212,14 +212,21 @@ std::optional<startup::EarlierState> read_newest_backup(const app::Settings& set
                                .at = newest.taken_at};
 }
 
-void add_reported_loss(const app::Settings& settings, const std::string& cluster,
-                       startup::StartFacts& facts) {
-  for (const auto& saved : app::recall_alerts(settings)) {
-    if (saved.cluster != cluster || !saved.firing_since) continue;
-    if (saved.rule == alert::kDataLost)
-      facts.loss = startup::ReportedLoss{saved.summary, *saved.firing_since};
-    facts.is_rolled_back |= saved.rule == name_of(model::Check::kDataRolledBack);
+ClusterId id_of_serving_members(const startup::StartFacts& facts) {
+  for (const auto& site : facts.sites) {
+    if (!site.client.cluster.none()) return site.client.cluster;
   }
+  return {};
+}
+
+void add_reported_loss(const ReportedLosses& losses, const app::ClusterSettings& cluster,
+                       startup::StartFacts& facts) {
+  const auto loss = losses.find(cluster, id_of_serving_members(facts));
+  if (!loss) return;
+  if (loss->rule == alert::kDataLost)
+    facts.loss = startup::ReportedLoss{loss->summary, loss->firing_since.value_or(WallTime())};
+  else
+    facts.is_rolled_back = true;
 }
 
 Result<startup::StartFacts> collect_start_facts(const app::Settings& settings, const StartUp& start,
@@ -231,7 +238,6 @@ Result<startup::StartFacts> collect_start_facts(const app::Settings& settings, c
   auto newest_backup = read_newest_backup(settings, cluster);
   auto facts = startup::survey_cluster(std::move(options));
   facts.backup = std::move(newest_backup);
-  add_reported_loss(settings, cluster.name, facts);
   if (std::ranges::all_of(facts.sites, &startup::Site::is_only_address))
     return usage_error(
         "no member of {} answers, so its containers are unknown; name one with --host",
@@ -250,10 +256,12 @@ Result<Exit> check_hosts(const app::Settings& settings, const StartUp& start,
                          const HostsRequest& request) {
   auto exit = Exit::kOk;
   json all = json::array();
+  const auto losses = ReportedLosses::read(start);
   for (const auto& cluster : settings.clusters) {
     if (os::is_terminal(os::kStderr))
       fmt::print(stderr, "Asking the members of {} and reading their hosts...\n", cluster.name);
     ETCDMON_TRY(auto facts, collect_start_facts(settings, start, cluster, request));
+    add_reported_loss(losses, cluster, facts);
     facts.commands = commands_like(start, cluster, request);
     const auto diagnosis = startup::diagnose_start(facts);
     exit = std::max(exit, exit_of_diagnosis(diagnosis));
