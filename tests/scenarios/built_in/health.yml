@@ -125,7 +125,7 @@ tests:
     interval: 1m
     input_series:
       - {series: 'etcd_server_version{instance="infra1", server_version="3.5.2"}', values: '1x20'}
-      - {series: 'etcd_server_version{instance="infra2", server_version="3.5.33"}', values: '1x20'}
+      - {series: 'etcd_server_version{instance="infra2", server_version="3.5.37"}', values: '1x20'}
     alert_rule_test:
       - {eval_time: 5m, alertname: KnownBadVersion, exp_alerts: [{exp_labels: {severity: warning, subject: etcd 3.5.2}}]}
 
