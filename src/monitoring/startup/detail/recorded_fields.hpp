@@ -1,4 +1,5 @@
-// startup/detail/recorded_fields.hpp: the keys under which a recording stores the facts of a survey.
+// startup/detail/recorded_fields.hpp: the keys under which a recording stores the facts of a
+// survey.
 #pragma once
 
 #include <optional>
