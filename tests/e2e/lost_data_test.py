@@ -14,7 +14,7 @@ from typing import List
 from unittest import mock
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
-from harness import MonitorCase  # noqa: E402
+from harness import Monitor, MonitorCase  # noqa: E402
 
 
 class LostData(MonitorCase):
@@ -63,6 +63,12 @@ class LostData(MonitorCase):
             self.assert_that_check_protects_m1(f"--endpoints={endpoint}")
         self.monitor.stop()
         self.assert_that_check_protects_m1(f"--config={self.config}")
+        # Another monitor has the port now, and has not seen the loss.
+        other = self.folder / "other.yaml"
+        other.write_text(json.dumps({**json.loads(self.config.read_text()), "storage": {"directory": str(self.folder / "other")}}))
+        with Monitor([self.program, f"--config={other}"], self.folder / "other.log", self.port):
+            self.wait("the other monitor", lambda: self.api("losses") == {"losses": []})
+            self.assert_that_check_protects_m1(f"--config={self.config}")
 
         self.start_monitor()
         self.assertEqual(self.command(*self.printed_acceptance(), "--yes").returncode, 0)

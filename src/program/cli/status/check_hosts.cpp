@@ -256,12 +256,11 @@ Result<Exit> check_hosts(const app::Settings& settings, const StartUp& start,
                          const HostsRequest& request) {
   auto exit = Exit::kOk;
   json all = json::array();
-  const auto losses = ReportedLosses::read(start);
   for (const auto& cluster : settings.clusters) {
     if (os::is_terminal(os::kStderr))
       fmt::print(stderr, "Asking the members of {} and reading their hosts...\n", cluster.name);
     ETCDMON_TRY(auto facts, collect_start_facts(settings, start, cluster, request));
-    add_reported_loss(losses, cluster, facts);
+    add_reported_loss(ReportedLosses::read(start), cluster, facts);
     facts.commands = commands_like(start, cluster, request);
     const auto diagnosis = startup::diagnose_start(facts);
     exit = std::max(exit, exit_of_diagnosis(diagnosis));

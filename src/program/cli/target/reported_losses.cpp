@@ -17,6 +17,7 @@ using Loss = ReportedLosses::Loss;
 
 // A monitor that hangs must not hold up the check of an outage.
 constexpr std::chrono::seconds kMonitorTimeout{2};
+constexpr const char* kStatusPath = "/api/v1/cluster/status";
 
 bool is_rule_of_loss(const std::string& rule) {
   return std::ranges::count(alert::kLossRules, rule) > 0;
@@ -27,12 +28,12 @@ Result<void> add_loss_of(const MonitorClient& monitor, const std::string& cluste
   const auto path = [&cluster](const char* route) {
     return with_parameter(route, "cluster", cluster);
   };
-  ETCDMON_TRY(const auto status,
-              monitor.get<openapi::ClusterStatus>(path("/api/v1/cluster/status")));
+  ETCDMON_TRY(const auto status, monitor.get<openapi::ClusterStatus>(path(kStatusPath)));
   ETCDMON_TRY(const auto members, monitor.get<openapi::Members>(path("/api/v1/cluster/members")));
   ETCDMON_TRY(const auto alerts, monitor.get<openapi::Alerts>(path("/api/v1/alerts")));
   for (const auto& listed : alerts.alerts) {
-    if (listed.state != "firing" || !is_rule_of_loss(listed.rule)) continue;
+    if (listed.cluster != cluster || listed.state != "firing" || !is_rule_of_loss(listed.rule))
+      continue;
     auto& loss = losses.emplace_back();
     loss.alert.rule = listed.rule;
     loss.alert.summary = listed.summary;
@@ -47,15 +48,27 @@ Result<void> add_loss_of(const MonitorClient& monitor, const std::string& cluste
   return {};
 }
 
-Result<std::vector<Loss>> ask_for_losses(const StartUp& start) {
+// The monitor that answers may be another one, or may not have judged the cluster yet.
+bool has_verdict_of(const MonitorClient& monitor, const model::Alert& alert) {
+  const auto status =
+      monitor.get<openapi::ClusterStatus>(with_parameter(kStatusPath, "cluster", alert.cluster));
+  return status &&
+         std::ranges::count(status->verdicts, alert.summary, &openapi::Verdict::summary) > 0;
+}
+
+// Keeps those of `saved` about which the monitor says nothing.
+Result<std::vector<Loss>> ask_for_losses(const StartUp& start, std::vector<Loss> saved) {
   const MonitorChoice choice{.timeout = kMonitorTimeout};
   ETCDMON_TRY(const auto monitor,
               MonitorClient::from(choice, start.loaded, start.request.environment));
+  std::erase_if(saved,
+                [&monitor](const Loss& loss) { return has_verdict_of(monitor, loss.alert); });
   ETCDMON_TRY(const auto unaccepted, monitor.get<openapi::Losses>("/api/v1/losses"));
   std::vector<Loss> losses;
   for (const auto& each : unaccepted.losses) {
     if (const auto added = add_loss_of(monitor, each.cluster, losses); !added) return added.error();
   }
+  losses.insert(losses.end(), saved.begin(), saved.end());
   return losses;
 }
 
@@ -72,8 +85,8 @@ std::vector<Loss> recall_losses(const app::Settings& settings) {
 
 ReportedLosses ReportedLosses::read(const StartUp& start) {
   ReportedLosses reported;
-  auto answer = ask_for_losses(start);
-  reported.losses_ = answer ? *std::move(answer) : recall_losses(start.loaded.settings);
+  const auto saved = recall_losses(start.loaded.settings);
+  reported.losses_ = ask_for_losses(start, saved).value_or(saved);
   return reported;
 }
 

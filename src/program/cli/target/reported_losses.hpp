@@ -15,8 +15,8 @@ namespace etcdmon::cli {
 /// The firing alerts DataLost and DataRolledBack.
 class ReportedLosses {
  public:
-  /// Asks the monitor that `status` would ask, which leaves out the losses that were accepted. If
-  /// it does not answer, reads the alerts that a monitor with these settings has saved. Blocks.
+  /// Those that a monitor with these settings has saved, and those of the monitor that `status`
+  /// would ask. Only a monitor that answers can say that a loss was accepted. Blocks.
   static ReportedLosses read(const StartUp& start);
 
   /// The monitor may know the cluster by another name. `id`: none() if no member has answered.
