@@ -125,7 +125,33 @@ TEST_P(Members, EachMoveOfTheLeaderIsCountedOnce) {
   monitor.stays([](const auto& view) { return view.assessment.leader.changes == 10; }, 3s,
                 "ten changes");
   EXPECT_THAT(monitor.verdicts_except({"NoLeader"}), IsEmpty()) << monitor.report();
-  EXPECT_THAT(monitor.alerts_fired(), testing::Contains("LeaderChanges"));
+  monitor.until(
+      [](const auto& view) {
+        return std::ranges::all_of(view.assessment.leader.history,
+                                   [](const auto& change) { return change.is_requested == true; });
+      },
+      15s, "all changes are known as requested");
+  EXPECT_THAT(monitor.alerts_fired(), testing::Not(testing::Contains("LeaderChanges")));
+}
+
+TEST_P(Members, RepeatedElectionsRaiseAnAlert) {
+  auto [cluster, monitor] = MonitoredCluster(options());
+  monitor.clear();
+  for (std::uint64_t election = 1; election <= 4; ++election) {
+    const auto leader = cluster.leader();
+    const auto changes = monitor.view()->assessment.leader.changes;
+    cluster.stop(leader);
+    monitor.until([changes](const auto& view) { return view.assessment.leader.changes > changes; },
+                  20s, fmt::format("election {}", election));
+    cluster.cont(leader);
+    monitor.until(all_healthy(3), 30s, "healthy again");
+  }
+  monitor.until(
+      [](const auto& view) {
+        return std::ranges::any_of(
+            *view.alerts, [](const auto& alert) { return alert->rule == "LeaderChanges"; });
+      },
+      20s, "the alert");
 }
 
 TEST_P(Members, WithOneOfThreeMembersQuorumIsLost) {
