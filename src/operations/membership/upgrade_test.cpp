@@ -243,7 +243,8 @@ INSTANTIATE_TEST_SUITE_P(
                       c.target = "3.6.13";
                       c.uses_authentication = true;
                     },
-                    "endangers: etcd 3.6.13 has known bugs: a permission on one key"},
+                    "endangers: etcd 3.6.13 has known bugs: an empty range end extends a "
+                    "permission on one key to all keys after it; a permission on one key"},
         UpgradeCase{"SecurityHolesThatNeedAuthentication", [](Cluster& c) { c.target = "3.6.13"; },
                     ""},
         UpgradeCase{"WithinAMinorVersion",

@@ -97,7 +97,7 @@ class SampleFacts {
       member.entry.id = MemberId{i};
       member.entry.name = "m" + std::to_string(i);
       member.status.emplace();
-      member.status->version = i == 3 ? "3.5.33" : "3.5.16";
+      member.status->version = i == 3 ? "3.5.37" : "3.5.16";
       member.certificates = {{.where = "client url",
                               .subject = "CN=" + member.entry.name,
                               .issuer = "CN=ca",
