@@ -207,7 +207,7 @@ const CheckCase kCheckCases[] = {
     {Check::kWatchesLost, "", kWarning,
      "Clients are no longer watching test: their 171 watches ended. If it backs Kubernetes, no API "
      "server is working.",
-     [](TestCluster& c) { set_watchers(c, 57), c.run(330), set_watchers(c, 0), c.run(90); }},
+     [](TestCluster& c) { set_watchers(c, 57), c.run(630), set_watchers(c, 0), c.run(90); }},
     {Check::kTokenKeysDiffer, "", kWarning,
      "The members of test reject each other's JWT tokens, so requests fail when a client switches "
      "to another member.",

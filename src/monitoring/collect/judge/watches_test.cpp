@@ -38,7 +38,7 @@ TEST_P(Watches, AreMissedOnlyIfAllOfManyAreGone) {
 const std::vector<WatchCase> kWatchCases = {
     {"AllApiServersStopped", {{57, 57, 57, 330}, {0, 0, 0, 90}}, true},
     {"OneAfterTheOther", {{57, 57, 57, 330}, {0, 57, 57, 20}, {0, 0, 57, 20}, {0, 0, 0, 90}}, true},
-    {"AnotherClientRemains", {{57, 57, 57, 330}, {0, 3, 0, 90}}, true},
+    {"AnotherClientRemains", {{57, 57, 57, 630}, {0, 3, 0, 90}}, true},
     {"ABenchmark", {{40, 30, 30, 240}, {0, 0, 0, 300}}, false},
     {"ABenchmarkBesideIdleClients", {{9, 9, 9, 330}, {900, 900, 900, 240}, {9, 9, 9, 300}}, false},
     {"AfterABenchmark",

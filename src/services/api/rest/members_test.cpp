@@ -36,7 +36,8 @@ TEST(MembersPage, AHealthyMember) {
              "last_error": null},
     "reads": {"linearizable": null, "serializable": null}, "write_probe": null,
     "metrics_url": null, "metrics_ok": null, "metrics_age_seconds": null, "metrics_error": null,
-    "certificates": [], "peer_certificate_error": null, "last_error": null})json"));
+    "certificates": [], "peer_certificate_error": null, "last_error": null,
+    "connection_fix": null})json"));
 }
 
 TEST(MembersPage, UnknownValuesAreNull) {

@@ -53,7 +53,8 @@ TEST(StatusPage, HasAdditionalFields) {
     "partition": {"kind": "none", "suspected": false, "text": null, "cut_links": [], "groups": [],
                   "cut_off": []},
     "monitor": {"pulse_on": true, "pulse_rounds": 600, "voided": 0, "round_void": false,
-                "missed_ticks": 0, "loop_lag_ms": 0, "auth_required": false, "login_error": null}
+                "missed_ticks": 0, "loop_lag_ms": 0, "auth_required": false, "login_error": null,
+                "login_fix": null}
   })json"));
 }
 
