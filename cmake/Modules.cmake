@@ -160,6 +160,10 @@ function(etcdmon_test name)
   if(arg_LABEL MATCHES "^(unit|week)$")
     add_test(NAME ${name} COMMAND ${name} --gtest_brief=1)
     set_tests_properties(${name} PROPERTIES LABELS ${arg_LABEL} TIMEOUT 1200 PROCESSORS 4)
+    # With sanitizers these take minutes. A first run has no recorded times, and would start them last.
+    if(name MATCHES "^(replay|repair|collect)_test$")
+      set_tests_properties(${name} PROPERTIES COST 200)
+    endif()
     return()
   endif()
   # Suites named Nightly take too long for every change.
