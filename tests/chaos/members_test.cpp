@@ -137,7 +137,8 @@ TEST_P(Members, EachMoveOfTheLeaderIsCountedOnce) {
 TEST_P(Members, RepeatedElectionsRaiseAnAlert) {
   auto [cluster, monitor] = MonitoredCluster(options());
   monitor.clear();
-  for (std::uint64_t election = 1; election <= 4; ++election) {
+  // A member that loses the leadership only once, so soon after its start, counts as restarted.
+  for (std::uint64_t election = 1; election <= 6; ++election) {
     const auto leader = cluster.leader();
     const auto changes = monitor.view()->assessment.leader.changes;
     cluster.stop(leader);
