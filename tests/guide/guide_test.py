@@ -67,13 +67,15 @@ def demo(stage, reader):
     reader.show(page, 'eval "$(bin/etcd-monitor demo env)"')
     reader.show(page, eventually("etcd-monitor status", r"(?s)Healthy.*m1 +leader"))
     reader.read(eventually("etcd-monitor status", "Healthy"), 35)
+    # The demo's benchmark refuses to run if a member dies while it starts.
+    api(reader, "performance/benchmark", '"finished"')
     reader.show(page, "etcd-monitor demo kill m3")
     reader.show(page, eventually("etcd-monitor status", "m3 has been down", exit=1))
     reader.read(eventually("etcd-monitor status", "m3 has been down", exit=1), 70)
     reader.read(eventually("etcd-monitor check", "m3 has been down", exit=1), 90)
     reader.show(page, "etcd-monitor demo start m3")
     reader.show(page, "etcd-monitor ctl del --prefix /shop/config/", Command("etcd-monitor ctl undelete /shop/config/", answers="y"),
-                Command("etcd-monitor ctl get /shop/config/currency", prints="EUR"))
+                Command("etcd-monitor ctl get /shop/config/currency", prints="EUR"), varies=[r"(Not searched: short-lived keys .*\n)?Write 3 keys"])
 
     before = reader.type("sleep 2; date -u +%FT%TZ; sleep 2").strip()
     reader.type("etcd-monitor ctl put /shop/config/currency USD; etcd-monitor ctl del /shop/config/free_shipping_from")
@@ -83,8 +85,7 @@ def demo(stage, reader):
     reader.type(eventually("etcd-monitor history writes", "/shop/carts/"))
     # No page of the demo's dashboard is empty.
     for path, text in {"kv?prefix=/shop/orders/": "/shop/orders/000", "kv/prefixes": "/shop/", "backups": '"restored"', "events": "backup_made",
-                       "metrics/history?metric=puts_per_second": "[[", "repairs": '"approve"', "incidents": "WriteRateHigh",
-                       "performance/benchmark": '"finished"'}.items():
+                       "metrics/history?metric=puts_per_second": "[[", "repairs": '"approve"', "incidents": "WriteRateHigh"}.items():
         api(reader, path, text)
     reader.type("etcd-monitor demo misconfigure m3")
     reader.type(eventually("etcd-monitor check --hosts", "election-timeout", exit=1))
@@ -92,7 +93,7 @@ def demo(stage, reader):
     reader.type(eventually("etcd-monitor alerts list", "QuorumLost"))
     reader.type(Command("etcd-monitor silence add --member=m2", prints="ends in 1 h"))
     reader.type("etcd-monitor demo start m2; etcd-monitor demo start m3")
-    reader.type(eventually("etcd-monitor check && etcd-monitor explain", "m3"))
+    reader.type(eventually("etcd-monitor check && etcd-monitor explain", "Quorum was lost"))
     reader.type("etcd-monitor demo fill")
     reader.type(eventually("etcd-monitor check", "AlarmNospace", exit=1))
     full = reader.read(eventually("etcd-monitor status", "(?s)/shop/cache/.*repair approve", exit=1), 90)
@@ -116,7 +117,7 @@ def demo(stage, reader):
                       "    --cacert=ca.crt --cert=client.crt --key=client.key \\\n"
                       '    --backup-directory=backups --slack="$SLACK_WEBHOOK_URL"')
     terminal.start(reader.pages[page].code("bash")[1], ready="found prod: 3 members")
-    reader.show(page, Command("etcd-monitor doctor", prints="is verified"), varies=[RELEASE])
+    reader.show(page, Command("etcd-monitor doctor", prints="is verified"), varies=[RELEASE, r"waiting: .*\n"])
     assert len(stage.slack.requests) == 1
     link = re.search(r"http\S+", reader.show(page, "etcd-monitor open", varies=[r"(?<=code=)\S+"]))[0]
     reader.type(Command(f"curl -fsS '{link}'", prints="Log in</button>"))
@@ -274,7 +275,7 @@ def recovery(stage, reader):
     stage.put(keys)
     stage.start_monitor(backup={"directory": "/var/lib/etcd-monitor/backups", "changes": {"interval": "1s"}})
     reader.type(eventually("etcd-monitor backup list", "restored\n"))
-    reader.show("deploy-host.md", Command("etcd-monitor doctor", prints="is verified"), varies=[RELEASE])
+    reader.show("deploy-host.md", Command("etcd-monitor doctor", prints="is verified"), varies=[RELEASE, r"waiting: .*\n"])
     reader.type("etcd-monitor backup now")
     stage.put({"/orders/0": "paid"})
     reader.type(eventually("etcd-monitor backup list", "revisions 2 to 3"))
