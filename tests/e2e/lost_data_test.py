@@ -71,7 +71,10 @@ class LostData(MonitorCase):
             self.assert_that_check_protects_m1(f"--config={self.config}")
 
         self.start_monitor()
-        self.assertEqual(self.command(*self.printed_acceptance(), "--yes").returncode, 0)
+        self.printed_acceptance()
+        [line] = re.findall(r"etcd-monitor (incident accept-loss .*)", self.command("check", f"--config={self.config}").stdout)
+        accepted = self.command(*shlex.split(line), "--yes")
+        self.assertEqual(accepted.returncode, 0, accepted)
         self.assertNotIn("Do not start", self.command("check", f"--config={self.config}").stdout)
 
     def test_the_loss_comes_first_until_it_is_accepted(self) -> None:
