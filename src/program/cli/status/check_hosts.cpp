@@ -147,7 +147,7 @@ std::string hosts_text(const std::string& cluster, const startup::StartDiagnosis
         "\nHosts are read with ssh, as root or with sudo; --run-with names another program. For "
         "containers, add\n"
         "--distribution=statefulset or docker, and --host with the name of a pod or service.\n";
-  // The steps end with a check of their own, and a plain `check` would only lead back here.
+  // After a loss, the next step of a plain `check` would only be this command again.
   if (!diagnosis.findings.empty() && (facts.loss || facts.is_rolled_back)) return text;
   return text +
          fmt::format("\n{}:\n  {}\n", conclusion_of(diagnosis), facts.commands.run("check", {}));
