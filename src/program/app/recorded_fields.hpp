@@ -124,8 +124,8 @@ struct StepFormat {
                  are_keys_small);
   ETCDMON_FIELDS(alert::Circumstances, recent_writes, retained_writes, risen_reads, filling,
                  growing, deletion, benchmark_since, backup_since, repair_since, had_slow_disk);
-  ETCDMON_FIELDS(alert::LeadingWrites, group, sentence, per_second, before_per_second, has_risen,
-                 since, until, began);
+  ETCDMON_FIELDS(alert::LeadingWrites, group, sentence, addition, per_second, before_per_second,
+                 has_risen, since, until, began);
   ETCDMON_FIELDS(alert::RisenReads, sentence, load, member, since, has_become_usual);
   ETCDMON_FIELDS(alert::ReportedKeys, prefix, sentence, culprit);
 

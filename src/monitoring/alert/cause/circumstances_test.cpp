@@ -13,7 +13,8 @@ constexpr const char* kWidgetWrites =
     "Writes rose from 40 to 900 a second. About 90 % go to widgets in the namespace shop.";
 
 void know_widgets(Circumstances& known, SteadyTime /*now*/) {
-  known.recent_writes = {.group = "widgets", .sentence = kWidgetWrites, .has_risen = true};
+  known.recent_writes = {
+      .group = "widgets", .sentence = kWidgetWrites, .addition = kWidgetWrites, .has_risen = true};
   known.retained_writes = {.group = "/jobs/", .sentence = "About 98 % of the data went to /jobs/."};
 }
 
@@ -36,17 +37,18 @@ TEST(Diagnosis, BlamesUpkeepUnlessADiskWasSlowBefore) {
   });
 }
 
-TEST(Diagnosis, NamesTheKeysThatFillTheDatabase) {
-  const auto database = [](double in_use, double keys) {
-    return [=](Scene& s) {
-      auto& values = s.members[0].values;
-      values.set(Metric::kDbSize, 1e9);
-      values.set(Metric::kDbSizeInUse, in_use);
-      values.set(Metric::kKeys, keys);
-      values.set(Metric::kRevision, 1e5);
-      values.set(Metric::kCompactRevision, 0);
-    };
+auto database(double in_use, double keys) {
+  return [=](Scene& s) {
+    auto& values = s.members[0].values;
+    values.set(Metric::kDbSize, 1e9);
+    values.set(Metric::kDbSizeInUse, in_use);
+    values.set(Metric::kKeys, keys);
+    values.set(Metric::kRevision, 1e5);
+    values.set(Metric::kCompactRevision, 0);
   };
+}
+
+TEST(Diagnosis, NamesTheKeysThatFillTheDatabase) {
   const auto growing = [](Circumstances& known, SteadyTime) {
     known.growing = {{"/users/", "It grew by 5 MB", "writes /users/"},
                      {"/registry/pods/", "It grew by 110 MB", "writes pods"},
@@ -105,6 +107,53 @@ TEST(Diagnosis, NamesTheKeysThatFillTheDatabase) {
       {"the keys are gone", kWell, database(1e8, 10), "database likely ", "free space.\n",
        "QuotaSteps", "infra1", filling},
   });
+}
+
+TEST(Diagnosis, DoesNotRepeatTheKeysThatFillTheDatabase) {
+  const LeadingWrites rise{.group = "/app/a/",
+                           .sentence = "Writes rose. Nearly all of them went to /app/a/.",
+                           .addition = "Writes rose.",
+                           .has_risen = true};
+  auto ended = rise;
+  ended.until = WallTime();
+  const LeadingWrites kept{.group = "/app/a/", .sentence = "Most data went to /app/a/."};
+  const auto growing = [](const char* prefix) {
+    return std::vector<ReportedKeys>{{prefix, "It grew", std::string("old revisions ") + prefix}};
+  };
+  const struct {
+    const char* name;
+    Circumstances known;
+    const char* text;
+  } table[] = {
+      {"a rise",
+       {.recent_writes = rise, .retained_writes = kept, .growing = growing("/app/a/")},
+       "Old revisions of /app/a/ are filling the database. Writes rose."},
+      {"the writes are more specific",
+       {.recent_writes = rise, .growing = growing("/app/")},
+       "Old revisions of /app/ are filling the database. Writes rose. Nearly all of them went to "
+       "/app/a/."},
+      {"the rise is over",
+       {.recent_writes = ended, .retained_writes = kept, .growing = growing("/app/a/")},
+       "Old revisions of /app/a/ are filling the database. Most data went to /app/a/."},
+      {"and is all that is known",
+       {.recent_writes = ended, .growing = growing("/app/a/")},
+       "Old revisions of /app/a/ are filling the database."},
+      {"no growth was found",
+       {.recent_writes = rise},
+       "Writes to /app/a/ are filling the database. Writes rose."},
+      {"live keys",
+       {.retained_writes = kept, .filling = {"/app/a/", "/app/a/ has 900 MB."}},
+       "Live keys are filling the database. /app/a/ has 900 MB."},
+      {"other keys were written",
+       {.retained_writes = kept, .filling = {"/b/", "/b/ has 500 MB."}},
+       "Live keys are filling the database. /b/ has 500 MB. Most data went to /app/a/."},
+  };
+  auto scene = scene_of(kWell);
+  database(1e9, 5e4)(scene);
+  for (const auto& c : table) {
+    const Symptoms symptoms{scene.seen, scene.assessment, scene.members, &c.known};
+    EXPECT_EQ(diagnose(symptoms, "AlarmNospace", "infra1").text, c.text) << c.name;
+  }
 }
 
 // The members stopped this long ago.

@@ -44,6 +44,12 @@ Diagnosis database_cause(std::string_view culprit, std::string text, std::string
                     {std::move(evidence)}, likely_if(is_confirmed));
 }
 
+// What to say about `writes` after a sentence that has named `group`.
+std::string addition_to(std::string_view group, const LeadingWrites& writes) {
+  return !writes.group.empty() && group.starts_with(writes.group) ? writes.addition
+                                                                  : writes.sentence;
+}
+
 // From etcd's counts of keys and revisions on the member with the largest database.
 Diagnosis find_counted_content(const Measurements& cluster, const Highest& size) {
   using model::Metric;
@@ -116,8 +122,8 @@ Diagnosis find_database_content(const Measurements& cluster) {
     auto cause = database_cause(
         culprits::kLiveKeys, kLiveKeysFill,
         "The keys and their current values take up most of the space in use", true, known.filling);
-    if (const auto& writes = known.retained_writes.sentence; !writes.empty())
-      cause.text += ' ' + writes;
+    const auto writes = addition_to(group_title(known.filling.prefix), known.retained_writes);
+    if (!writes.empty()) cause.text += ' ' + writes;
     return cause;
   }
   auto counted = size ? find_counted_content(cluster, *size) : Diagnosis();
@@ -131,9 +137,13 @@ Diagnosis find_database_content(const Measurements& cluster) {
 Diagnosis find_database_growth(const Measurements& cluster,
                                std::optional<std::string_view> prefix) {
   const auto& known = cluster.circumstances();
-  const auto& writes = known.recent_writes.has_risen && !known.recent_writes.group.empty()
-                           ? known.recent_writes
-                           : known.retained_writes;
+  const auto& recent = known.recent_writes;
+  const bool is_rising = recent.has_risen && !recent.until && !recent.group.empty();
+  const auto& writes = is_rising ? recent : known.retained_writes;
+  // Without a rise, the share of these keys is all that the writes show.
+  const auto about_writes_to = [&](std::string_view group) {
+    return is_rising ? addition_to(group, writes) : writes.sentence;
+  };
   const auto growing = prefix ? std::ranges::find(known.growing, *prefix, &ReportedKeys::prefix)
                               : known.growing.begin();
   if (growing != known.growing.end()) {
@@ -145,15 +155,15 @@ Diagnosis find_database_growth(const Measurements& cluster,
                                       growing->is_rewritten() ? "Old revisions of" : "Writes to",
                                       printable_line(group)),
                           growing->sentence, true,
-                          {.sentence = are_same_keys ? writes.sentence : ""});
+                          {.sentence = are_same_keys ? about_writes_to(group) : ""});
   }
-  if (prefix || writes.group.empty() || writes.until) return {};
+  if (prefix || writes.group.empty()) return {};
   // Keys that are written most need not be those that stay.
   return database_cause(
       culprits::kWrites,
       fmt::format("Writes to {} are filling the database.", printable_line(writes.group)),
       "These keys receive more than half of the sampled writes", false,
-      {writes.group, writes.sentence});
+      {writes.group, about_writes_to(writes.group)});
 }
 
 }  // namespace etcdmon::alert

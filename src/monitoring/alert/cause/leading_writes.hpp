@@ -15,6 +15,8 @@ struct LeadingWrites {
   /// "Writes rose from 40 to 610 a second at 03:12. About 90 % go to widgets.example.com in the
   /// namespace shop, probably from widget-operator."
   std::string sentence{};
+  /// For a reader who has been told `group`: `sentence` without a part that only names it again.
+  std::string addition{};
   double per_second = 0;            ///< all writes of the cluster
   double before_per_second = 0;     ///< the same before `since`
   bool has_risen = false;           ///< false: the group leads as it usually does

@@ -35,6 +35,8 @@ struct NamedKeys {
   std::string name_space{};
   std::string writer{};
   WriteLoad load{};
+
+  bool has_origin() const { return !name_space.empty() || !writer.empty(); }
 };
 
 double amount_in(const WriteRows& rows, std::string_view name, WriteMeasure measure) {
@@ -130,12 +132,14 @@ alert::LeadingWrites describe_rise(const RateRise& rise, WriteMeasure measure, W
                                   usual.seconds > 0 ? 0 : rise.usual_rate * written.seconds);
   if (!keys) return {};
   const bool is_bytes = measure == &WriteLoad::bytes;
+  const auto rates = rise_text(is_bytes ? "Written data" : "Writes", rise, is_bytes, now);
+  const auto sentence =
+      fmt::format("{} {} of {} went to {}.", rates, share_text(*keys, written, measure),
+                  is_bytes ? "it" : "them", keys_text(*keys));
   return {
       .group = alert::group_title(keys->prefix),
-      .sentence = fmt::format("{} {} of {} went to {}.",
-                              rise_text(is_bytes ? "Written data" : "Writes", rise, is_bytes, now),
-                              share_text(*keys, written, measure), is_bytes ? "it" : "them",
-                              keys_text(*keys)),
+      .sentence = sentence,
+      .addition = keys->has_origin() ? sentence : rates,
       .per_second = two_digits(is_bytes ? written.rate(&WriteLoad::writes) : rise.rate),
       .before_per_second = two_digits(is_bytes ? usual.rate(&WriteLoad::writes) : rise.usual_rate),
       .has_risen = true,
@@ -147,9 +151,11 @@ alert::LeadingWrites describe_rise(const RateRise& rise, WriteMeasure measure, W
 alert::LeadingWrites describe_majority(const NamedKeys& keys, const WritePeriod& written,
                                        WriteMeasure measure, std::string_view of) {
   const double rate = two_digits(written.rate(&WriteLoad::writes));
+  const auto sentence = fmt::format("{} of the {} went to {}.", share_text(keys, written, measure),
+                                    of, keys_text(keys));
   return {.group = alert::group_title(keys.prefix),
-          .sentence = fmt::format("{} of the {} went to {}.", share_text(keys, written, measure),
-                                  of, keys_text(keys)),
+          .sentence = sentence,
+          .addition = keys.has_origin() ? sentence : "",
           .per_second = rate,
           .before_per_second = rate,
           .since = written.start};

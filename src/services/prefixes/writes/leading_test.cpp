@@ -75,6 +75,24 @@ TEST(LeadingWrites, NameTheKeysWithOverHalfOfTheWritesOrOfTheirRise) {
       storm.sentence.starts_with("Writes rose from 40 to 610 a second at 2026-03-02 03:12"));
 }
 
+TEST(LeadingWrites, TheAdditionOmitsWhatOnlyNamesTheGroup) {
+  const struct {
+    WriteMinutes minutes;
+    const char* addition;
+  } table[] = {
+      {WriteMinutes(9).write(4, 9, 500, "/a/x"),
+       "Writes rose from 0 to 500 a second at 03:04 UTC."},
+      {WriteMinutes(9).write(4, 9, 500, "/a/x", "job"),
+       "Writes rose from 0 to 500 a second at 03:04 UTC. Nearly all of them went to /a/, probably "
+       "from job."},
+      {WriteMinutes(9).write(0, 9, 5, "/a/x"), ""},
+      {WriteMinutes(9).write(0, 9, 5, "/registry/pods/shop/x"),
+       "Nearly all of the writes went to pods in the namespace shop."},
+  };
+  for (const auto& c : table)
+    EXPECT_EQ(find_leading_writes(c.minutes.all, kThree, kThree + 1h).addition, c.addition);
+}
+
 TEST(LeadingWrites, ARiseWithinTheCurrentMinuteEndsInIt) {
   WriteMinutes minutes(1);
   auto& minute = minutes.write(0, 1, 4'550.0 / 60, "/a/x").all[0];
