@@ -34,6 +34,8 @@ constexpr auto kLeastReadsCovered = 20s;
 // A client that starts lists its keys once.
 constexpr auto kRiseHolds = 15s;
 constexpr auto kRiseIsFollowedFor = 1h;
+// The monitor's own watches receive each write a few times.
+constexpr double kMostCopiesOfWrite = 10;
 // A broken page may claim any number.
 constexpr double kHighestRate = 1e15;
 
@@ -48,10 +50,12 @@ double rise_of(const model::ClusterView& view, Indicator indicator) {
 }
 
 // Writers often read each key first, and their watchers and snapshot downloads are sent data too.
-bool has_other_reason(const model::ClusterView& view, Indicator indicator, double added) {
+// `added_input`: of the whole cluster, since a member has no baseline after its restart.
+bool has_other_reason(const model::ClusterView& view, Indicator indicator, double added,
+                      double added_input) {
   if (indicator == Indicator::kReads) return added <= 2 * rise_of(view, Indicator::kWrites);
-  return rise_of(view, Indicator::kDownloads) > 0 || rise_of(view, Indicator::kEvents) > 0 ||
-         rise_of(view, Indicator::kReceivedBytes) > 0;
+  return added <= kMostCopiesOfWrite * added_input || rise_of(view, Indicator::kDownloads) > 0 ||
+         rise_of(view, Indicator::kEvents) > 0 || rise_of(view, Indicator::kReceivedBytes) > 0;
 }
 
 // The one with the highest rise over its own baseline, or else with the highest value.
@@ -92,6 +96,10 @@ void ReadRise::add(const model::ClusterView& view, bool is_own_work) {
   const bool is_ignored = now.steady < ignored_until_;
   if (!is_ignored) covered_ = std::min<Duration>(covered_ + step, kUsualReadsCover);
   const double weight = covered_ > step ? std::chrono::duration<double>(step) / covered_ : 1;
+  auto input = total_in(Period::kLastInterval, view.members, Metric::kClientReceiveRate);
+  if (!(input >= 0.0 && input < kHighestRate)) input.reset();
+  const double added_input = input.value_or(usual_input_) - usual_input_;
+  if (!is_ignored) usual_input_ += weight * added_input;
   for (std::size_t i = 0; i < values.size(); ++i) {
     auto& rate = rates_.at(i);
     const auto indicator = kReadMeasures.at(i).indicator;
@@ -99,8 +107,9 @@ void ReadRise::add(const model::ClusterView& view, bool is_own_work) {
     const bool is_high = is_known && rate.now >= 2 * rate.usual &&
                          model::Rise{indicator, rate.usual, rate.now, {}}.size() >= 1;
     const bool is_reported = rate.peak > 0;
-    if (!is_high || (!is_reported &&
-                     (is_ignored || has_other_reason(view, indicator, rate.now - rate.usual)))) {
+    if (!is_high ||
+        (!is_reported &&
+         (is_ignored || has_other_reason(view, indicator, rate.now - rate.usual, added_input)))) {
       rate = {.usual = is_ignored ? rate.usual : std::lerp(rate.usual, rate.now, weight)};
     } else if (!rate.since) {
       rate.since = now;

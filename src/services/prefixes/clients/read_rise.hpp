@@ -31,6 +31,7 @@ class ReadRise {
   void describe(const model::ClusterView& view);
 
   std::array<Rate, 2> rates_{};  ///< reads, and sent bytes
+  double usual_input_ = 0;       ///< bytes from clients, per second
   std::optional<SteadyTime> last_at_{};
   Duration covered_{0};  ///< by the averages
   SteadyTime ignored_until_{};

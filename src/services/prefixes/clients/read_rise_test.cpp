@@ -15,6 +15,7 @@ class ReadCluster {
   struct Load {
     double reads = 20;
     double bytes = 10e3;
+    double received = 2e3;
   };
 
   ReadCluster() {
@@ -29,6 +30,7 @@ class ReadCluster {
     for (const auto& [member, load] : {std::pair(0U, first), std::pair(1U, second)}) {
       view_.members[member].values.set(model::Metric::kReadRequestRate, load.reads);
       view_.members[member].values.set(model::Metric::kClientSendRate, load.bytes);
+      view_.members[member].values.set(model::Metric::kClientReceiveRate, load.received);
     }
     view_.assessment.service.reads = works;
     for (; time > 0s; time -= 10s) {
@@ -89,6 +91,13 @@ TEST(ReadRise, IsFoundIfClientsReadMuchMore) {
        [](Cluster& c) { c.with_rise_of(Indicator::kDownloads).run(1min, {20, 75e6}, {}); }, ""},
       {"watchers in a storm",
        [](Cluster& c) { c.with_rise_of(Indicator::kEvents).run(1min, {20, 75e6}, {}); }, ""},
+      {"the monitor watches large writes", [](Cluster& c) { c.run(20min, {20, 8e6, 2e6}, {}); },
+       ""},
+      {"lists during large writes", [](Cluster& c) { c.run(30s, {25, 75e6, 2e6}, {}); },
+       "Data sent to clients rose from 20 kB to 75 MB a second, most of all on m1."},
+      {"lists, and large writes are usual",
+       [](Cluster& c) { c.run(2h, {20, 10e3, 2e6}, {}).run(30s, {25, 8e6, 2e6}, {}); },
+       "Data sent to clients rose from 20 kB to 8 MB a second, most of all on m1."},
       {"writers read first",
        [](Cluster& c) { c.with_rise_of(Indicator::kWrites).run(1min, {900, 90e3}, {}); }, ""},
   };
