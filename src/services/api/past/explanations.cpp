@@ -1,6 +1,7 @@
 #include "api/past/explanations.hpp"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <numeric>
 #include <utility>
@@ -137,9 +138,20 @@ void write_problems(JsonWriter& json, std::string_view name,
   json.end_array();
 }
 
-// How to find the client of the last rise of reads; nullopt: there was none.
+bool may_come_from_reads(const model::Diagnosis& cause) {
+  using enum model::CauseKind;
+  constexpr std::array kStrained{kLargeReads, kLoad, kWatcher, kCpu, kMemory, kNetwork, kDisk};
+  return !cause.is_known() || is_symptom(cause.kind) ||
+         std::ranges::count(kStrained, cause.kind) > 0;
+}
+
+// How to find the client of the last rise of reads. nullopt: there was none, or the step would
+// seem to be the remedy for a problem that has another cause.
 std::optional<model::Advice> find_reader(const insight::RecordedPast& past,
+                                         const insight::Explanation& explanation,
                                          const model::ClusterViewPtr& view) {
+  const auto& problems = explanation.problems;
+  if (!problems.empty() && !may_come_from_reads(problems.front().cause)) return std::nullopt;
   const model::RecordedCause* rise = nullptr;
   for (const auto& record : past.causes) {
     if (record.start_event() == model::EventKind::kReadsRose &&
@@ -177,7 +189,7 @@ std::string explanation_page(const std::string& cluster, const model::ClusterVie
   for (const auto& occurrence : explanation.occurrences)
     write_occurrence(json, cluster, occurrence, is_minor(occurrence, explanation, past.at));
   json.end_array().key("next");
-  if (const auto step = find_reader(past, view)) {
+  if (const auto step = find_reader(past, explanation, view)) {
     rest::write_advice(json.begin_object(), *step);
     json.member_or_null("runbook", "").end_object();
   } else {

@@ -101,6 +101,39 @@ TEST_F(ExplanationsTest, ShowACauseThatBeganLongBeforeAndEndedLongAfter) {
               testing::StartsWith("No problem was recorded at this time."));
 }
 
+TEST_F(ExplanationsTest, ShowHowToFindAReaderUnlessTheProblemHasAnotherCause) {
+  views_.newest = {std::make_shared<const model::ClusterView>(test::example_view())};
+  const struct {
+    Duration ago;
+    model::CauseKind cause;
+    bool has_step;
+  } table[] = {{10min, model::CauseKind::kUnknown, true},
+               {50min, model::CauseKind::kCpu, true},
+               {90min, model::CauseKind::kQuota, false}};
+  for (const auto& row : table) {
+    const auto record = [&](const char* type, model::Diagnosis found) {
+      const model::RecordedCause cause{.diagnosis = std::move(found),
+                                       .since = kNoon - row.ago - 3min,
+                                       .until = kNoon - row.ago + 2min,
+                                       .load = model::RisenLoad::kSentBytes};
+      log_.record(store::EventLogEntry{.at = kNoon - row.ago + 2min,
+                                       .type = type,
+                                       .cluster = "prod",
+                                       .detail = store::to_event_detail(cause)});
+    };
+    record("reads_fell", {.text = "Reads rose."});
+    if (row.cause != model::CauseKind::kUnknown)
+      record("cause_ended", {.kind = row.cause,
+                             .text = "It was measured.",
+                             .certainty = model::Certainty::kLikely,
+                             .member = "m 1",
+                             .members = {"m 1"}});
+    const auto page = json::parse(ask("?at=" + std::to_string(row.ago / 1min) + "m").body);
+    EXPECT_EQ(page["problems"].empty(), row.cause == model::CauseKind::kUnknown) << page.dump(1);
+    EXPECT_EQ(page["next"].is_object(), row.has_step) << page.dump(1);
+  }
+}
+
 TEST_F(ExplanationsTest, SayThatThereAreNoMetrics) {
   const auto page = json::parse(ask("?at=1m", false).body);
   EXPECT_EQ(page["at"], "2025-10-09T08:52:20Z");
