@@ -34,8 +34,8 @@ constexpr auto kLeastReadsCovered = 20s;
 // A client that starts lists its keys once.
 constexpr auto kRiseHolds = 15s;
 constexpr auto kRiseIsFollowedFor = 1h;
-// The monitor's own watches receive each write a few times.
-constexpr double kMostCopiesOfWrite = 10;
+// The monitor's own watches receive each write between one and two times.
+constexpr double kMostCopiesOfWrite = 3;
 // A broken page may claim any number.
 constexpr double kHighestRate = 1e15;
 
@@ -50,7 +50,7 @@ double rise_of(const model::ClusterView& view, Indicator indicator) {
 }
 
 // Writers often read each key first, and their watchers and snapshot downloads are sent data too.
-// `added_input`: of the whole cluster, since a member has no baseline after its restart.
+// `added_input`: of the whole cluster. Each member's share may be too small to count as a rise.
 bool has_other_reason(const model::ClusterView& view, Indicator indicator, double added,
                       double added_input) {
   if (indicator == Indicator::kReads) return added <= 2 * rise_of(view, Indicator::kWrites);
