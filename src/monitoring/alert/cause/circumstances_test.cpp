@@ -144,6 +144,11 @@ TEST(Diagnosis, DoesNotRepeatTheKeysThatFillTheDatabase) {
       {"live keys",
        {.retained_writes = kept, .filling = {"/app/a/", "/app/a/ has 900 MB."}},
        "Live keys are filling the database. /app/a/ has 900 MB."},
+      {"keys directly under the root were written",
+       {.retained_writes = {.group = "/", .sentence = "Most data went to keys directly under /."},
+        .filling = {"/b/", "/b/ has 500 MB."}},
+       "Live keys are filling the database. /b/ has 500 MB. Most data went to keys directly under "
+       "/."},
       {"other keys were written",
        {.retained_writes = kept, .filling = {"/b/", "/b/ has 500 MB."}},
        "Live keys are filling the database. /b/ has 500 MB. Most data went to /app/a/."},

@@ -46,8 +46,10 @@ Diagnosis database_cause(std::string_view culprit, std::string text, std::string
 
 // What to say about `writes` after a sentence that has named `group`.
 std::string addition_to(std::string_view group, const LeadingWrites& writes) {
-  return !writes.group.empty() && group.starts_with(writes.group) ? writes.addition
-                                                                  : writes.sentence;
+  // "/" stands for the keys directly under it, and "pods" does not include "podtemplates".
+  const bool is_parent =
+      writes.group != "/" && writes.group.ends_with('/') && group.starts_with(writes.group);
+  return is_parent || group == writes.group ? writes.addition : writes.sentence;
 }
 
 // From etcd's counts of keys and revisions on the member with the largest database.

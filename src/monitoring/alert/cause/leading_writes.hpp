@@ -15,7 +15,7 @@ struct LeadingWrites {
   /// "Writes rose from 40 to 610 a second at 03:12. About 90 % go to widgets.example.com in the
   /// namespace shop, probably from widget-operator."
   std::string sentence{};
-  /// For a reader who has been told `group`: `sentence` without a part that only names it again.
+  /// Replaces `sentence` in a text that has already named `group`. Empty: there is nothing to add.
   std::string addition{};
   double per_second = 0;            ///< all writes of the cluster
   double before_per_second = 0;     ///< the same before `since`
