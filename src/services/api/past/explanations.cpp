@@ -1,7 +1,6 @@
 #include "api/past/explanations.hpp"
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <numeric>
 #include <utility>
@@ -9,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "alert/advice/clients.hpp"
+#include "alert/cause/explains.hpp"
 #include "alert/headline/headline.hpp"
 #include "api/http/parameters.hpp"
 #include "api/rest/common.hpp"
@@ -138,20 +138,18 @@ void write_problems(JsonWriter& json, std::string_view name,
   json.end_array();
 }
 
-bool may_come_from_reads(const model::Diagnosis& cause) {
-  using enum model::CauseKind;
-  constexpr std::array kStrained{kLargeReads, kLoad, kWatcher, kCpu, kMemory, kNetwork, kDisk};
-  return !cause.is_known() || is_symptom(cause.kind) ||
-         std::ranges::count(kStrained, cause.kind) > 0;
+// Below such a problem, the step that finds a reader would look like its remedy.
+bool is_urgent_and_not_from_reads(const insight::ExplainedProblem& problem) {
+  return problem.severity == model::Severity::kCritical &&
+         !alert::can_produce({.kind = model::CauseKind::kLoad}, problem.rule, problem.subject);
 }
 
-// How to find the client of the last rise of reads. nullopt: there was none, or the step would
-// seem to be the remedy for a problem that has another cause.
+// How to find the client of the last rise of reads; nullopt: there is no such step.
 std::optional<model::Advice> find_reader(const insight::RecordedPast& past,
                                          const insight::Explanation& explanation,
                                          const model::ClusterViewPtr& view) {
   const auto& problems = explanation.problems;
-  if (!problems.empty() && !may_come_from_reads(problems.front().cause)) return std::nullopt;
+  if (!problems.empty() && is_urgent_and_not_from_reads(problems.front())) return std::nullopt;
   const model::RecordedCause* rise = nullptr;
   for (const auto& record : past.causes) {
     if (record.start_event() == model::EventKind::kReadsRose &&

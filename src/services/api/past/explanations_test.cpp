@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
+#include "alert/headline/problem.hpp"
 #include "api/testing/alert_service.hpp"
 #include "api/testing/answer.hpp"
 #include "api/testing/contract.hpp"
@@ -101,36 +102,33 @@ TEST_F(ExplanationsTest, ShowACauseThatBeganLongBeforeAndEndedLongAfter) {
               testing::StartsWith("No problem was recorded at this time."));
 }
 
-TEST_F(ExplanationsTest, ShowHowToFindAReaderUnlessTheProblemHasAnotherCause) {
-  views_.newest = {std::make_shared<const model::ClusterView>(test::example_view())};
+TEST_F(ExplanationsTest, ShowHowToFindAReaderExceptBelowAnUnrelatedCriticalProblem) {
+  using enum model::Severity;
+  const model::RecordedCause rise{.diagnosis = {.text = "Reads rose."},
+                                  .since = kNoon - 5min,
+                                  .until = kNoon - 1min,
+                                  .load = model::RisenLoad::kSentBytes};
+  log_.record(store::EventLogEntry{.at = kNoon - 1min,
+                                   .type = "reads_fell",
+                                   .cluster = "prod",
+                                   .detail = store::to_event_detail(rise)});
   const struct {
-    Duration ago;
-    model::CauseKind cause;
+    std::string rule;
+    model::Severity severity;
     bool has_step;
-  } table[] = {{10min, model::CauseKind::kUnknown, true},
-               {50min, model::CauseKind::kCpu, true},
-               {90min, model::CauseKind::kQuota, false}};
-  for (const auto& row : table) {
-    const auto record = [&](const char* type, model::Diagnosis found) {
-      const model::RecordedCause cause{.diagnosis = std::move(found),
-                                       .since = kNoon - row.ago - 3min,
-                                       .until = kNoon - row.ago + 2min,
-                                       .load = model::RisenLoad::kSentBytes};
-      log_.record(store::EventLogEntry{.at = kNoon - row.ago + 2min,
-                                       .type = type,
-                                       .cluster = "prod",
-                                       .detail = store::to_event_detail(cause)});
-    };
-    record("reads_fell", {.text = "Reads rose."});
-    if (row.cause != model::CauseKind::kUnknown)
-      record("cause_ended", {.kind = row.cause,
-                             .text = "It was measured.",
-                             .certainty = model::Certainty::kLikely,
-                             .member = "m 1",
-                             .members = {"m 1"}});
-    const auto page = json::parse(ask("?at=" + std::to_string(row.ago / 1min) + "m").body);
-    EXPECT_EQ(page["problems"].empty(), row.cause == model::CauseKind::kUnknown) << page.dump(1);
-    EXPECT_EQ(page["next"].is_object(), row.has_step) << page.dump(1);
+  } table[] = {{"", kInfo, true},
+               {"HighLatency", kCritical, true},
+               {"QuotaSteps", kWarning, true},
+               {"AlarmNospace", kCritical, false}};
+  for (const auto& [rule, severity, has_step] : table) {
+    auto view = test::example_view();
+    std::vector<alert::Problem> problems;
+    if (!rule.empty()) problems.push_back(alert::problem_of(rule, "m 1", severity, kNoon - 4min));
+    view.problems = std::make_shared<const std::vector<alert::Problem>>(problems);
+    views_.newest = {std::make_shared<const model::ClusterView>(std::move(view))};
+    const auto page = json::parse(ask("").body);
+    EXPECT_EQ(page["problems"].size(), problems.size()) << rule;
+    EXPECT_EQ(page["next"].is_object(), has_step) << rule;
   }
 }
 
