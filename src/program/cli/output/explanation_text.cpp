@@ -27,8 +27,9 @@ class ExplanationPage {
     for (const auto& problem : page_.problems) {
       if (is_shown(problem)) add_problem(problem);
     }
-    out_ += next_step_lines(page_.next, detail_);
     add_changes();
+    // It finds the client of a rise of reads, which is one of the changes.
+    out_ += next_step_lines(page_.next, detail_);
     add_earlier();
     const bool found_nothing = page_.problems.empty() && page_.earlier.empty();
     if (const auto& begins = page_.history_since; begins && (is_all() || found_nothing))
