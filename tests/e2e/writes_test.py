@@ -203,7 +203,8 @@ class ClientsNightly(WritesCase):
         self.start_cluster(3)
         self.watch(monitoring={"metrics_interval": "2s"})
         search, payments = self.register("search", 10), self.register("payments", 30)
-        self.renew(search + payments, 45)
+        # Renewals can only be missed after they were steady for a minute.
+        self.renew(search + payments, 75)
         said = "30 of 40 leases expired in prod, which deleted 30 keys under /services/payments/."
         self.wait("the alert", lambda: self.renew(search, 1) and said in self.firing())
         self.wait("the explanation", lambda: said in self.printed("explain").splitlines()[0])
