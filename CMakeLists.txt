@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(etcd-monitor VERSION 0.11.0 LANGUAGES CXX)
+project(etcd-monitor VERSION 0.12.0 LANGUAGES CXX)
 
 # As a part of another project, only what that project links is compiled, into its programs. Nothing is installed.
 set(is_part OFF)

@@ -1,5 +1,5 @@
 # docker build -t etcd-monitor .                                              # the program and its libraries, without a shell
-# docker build -t etcd-monitor:0.11.0-debian --build-arg FLAVOR=debian .       # on Debian, with a shell for the channel `exec`
+# docker build -t etcd-monitor:0.12.0-debian --build-arg FLAVOR=debian .       # on Debian, with a shell for the channel `exec`
 ARG BASE=docker.io/library/debian:12-slim
 ARG FLAVOR=minimal
 
@@ -30,7 +30,7 @@ COPY --from=compile /image/usr/share/doc/etcd-monitor /usr/share/doc/etcd-monito
 FROM ${FLAVOR:-minimal}
 LABEL org.opencontainers.image.title=etcd-monitor \
       org.opencontainers.image.description="Watches etcd clusters from outside" \
-      org.opencontainers.image.version=0.11.0 \
+      org.opencontainers.image.version=0.12.0 \
       org.opencontainers.image.licenses=Apache-2.0
 ENV PATH=/usr/local/bin:/usr/bin:/bin \
     STATE_DIRECTORY=/var/lib/etcd-monitor

@@ -1,4 +1,4 @@
-# A tag such as v0.11.0 publishes the packages, archives, images and chart of that version, if it passes the gate and each program works on
+# A tag such as v0.12.0 publishes the packages, archives, images and chart of that version, if it passes the gate and each program works on
 # its own system. docs/development/releasing.md lists the settings that this needs.
 name: Release
 on:

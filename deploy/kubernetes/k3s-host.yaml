@@ -8,7 +8,7 @@ metadata:
   labels:
     app.kubernetes.io/name: etcd-monitor
     app.kubernetes.io/instance: etcd-monitor
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
 automountServiceAccountToken: false
 ---
 # A Secret, since the configuration may contain passwords.
@@ -20,7 +20,7 @@ metadata:
   labels:
     app.kubernetes.io/name: etcd-monitor
     app.kubernetes.io/instance: etcd-monitor
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
 stringData:
   config.yaml: |
     api:
@@ -49,7 +49,7 @@ metadata:
   labels:
     app.kubernetes.io/name: etcd-monitor
     app.kubernetes.io/instance: etcd-monitor
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
   annotations:
     helm.sh/resource-policy: keep # it may hold the only backups
 spec:
@@ -64,7 +64,7 @@ metadata:
   labels:
     app.kubernetes.io/name: etcd-monitor
     app.kubernetes.io/instance: etcd-monitor
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
 spec:
   # Two monitors cannot share the state or the node's port.
   strategy: {type: Recreate}
@@ -93,7 +93,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: etcd-monitor
-          image: etcd-monitor:0.11.0
+          image: etcd-monitor:0.12.0
           imagePullPolicy: IfNotPresent
           args:
             - --config=/etc/etcd-monitor/config.yaml
