@@ -67,6 +67,8 @@ struct Alert {
   /// Of a member that the monitor cannot reach: whether it was down or only out of reach for most
   /// of that time, or else kUnknown.
   State member_state = State::kDown;
+  /// Of a lost member: the size of its cluster, which a replacement restores. 0: unknown.
+  int voters = 0;
   /// The last cause that was found for its problem; null: none. It is not saved.
   std::shared_ptr<const Diagnosis> cause{};
   /// For a reader whose last news is an outage: "works again" instead of "still works". Empty:

@@ -82,9 +82,12 @@ struct Notification {
   NotificationKind kind = NotificationKind::kNew;
   std::string reason;      ///< more about `kind`: "joined: NoLeader"; may be empty
   bool got_worse = false;  ///< since the last message to this channel: impact or severity
-  /// In messages that begin with an end: what is still wrong, one sentence each.
+  /// What else is wrong, one sentence each. Without them, a reader would take it for over.
   std::vector<std::string> remains{};
   std::size_t leading_remains = 0;  ///< so many of them come before the good news in a title
+  /// The worst that the message says about requests, in its alerts or in `remains`. It does not
+  /// cover wrong data.
+  Impact impact = Impact::kNone;
   /// Never empty. The first one names the message: the cause, or the alert that has just ended.
   std::vector<NotifiedAlert> alerts;
   WallTime created_at;

@@ -93,6 +93,7 @@ struct AlertFormat {
     field.sparse("returned_at", alert.returned_at, kUnixNanos);
     field.only_if(alert.paused > Duration(0), "paused", alert.paused, kNanos);
     presence_field(alert.member_state, field);
+    field.only_if(alert.voters > 0, "voters", alert.voters);
   }
 
   static void fields(AlertEvent& event, auto& field) {
@@ -132,6 +133,7 @@ struct AlertFormat {
     field.sparse("got_worse", message.got_worse);
     field.sparse("remains", message.remains);
     field.only_if(message.leading_remains > 0, "leading_remains", message.leading_remains);
+    field.sparse("impact", message.impact, kParsedBy<model::parse_impact>);
     field.sparse("destination", message.destination);
     field.sparse("undelivered", message.undelivered);
     field.only_if(message.repeat_interval > Duration(0), "repeat_interval", message.repeat_interval,
