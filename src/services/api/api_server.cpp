@@ -188,15 +188,21 @@ ApiServer::ApiServer(ApiServerParts parts, ApiServerOptions options)
                                      return server_ ? server_->counts() : net::HttpServerCounts{};
                                    }});
   stored_ = std::make_unique<StoredCredentials>(*this);
-  access_ = std::make_unique<AccessControl>(AccessControl::Parts{
-      .router = rest_->router(),
-      .clock = clock_,
-      .registry = parts_.registry,
-      .sessions = stored_->sessions,
-      .logger = parts_.logger,
-      .record = [this](store::AuditEntry entry) { parts_.writer.add(std::move(entry)); },
-      .saved = [this] { return parts_.alerts.saved(); },
-      .enter_container = options_.enter_container});
+  access_ = std::make_unique<AccessControl>(
+      AccessControl::Parts{.router = rest_->router(),
+                           .clock = clock_,
+                           .registry = parts_.registry,
+                           .sessions = stored_->sessions,
+                           .logger = parts_.logger,
+                           .record =
+                               [this](store::AuditEntry entry) {
+                                 // Every change through the API is recorded, after it has been
+                                 // made.
+                                 if (entry.status < 400 && endpoints_) publish_refresh({});
+                                 parts_.writer.add(std::move(entry));
+                               },
+                           .saved = [this] { return parts_.alerts.saved(); },
+                           .enter_container = options_.enter_container});
   credentials_ =
       std::make_unique<CredentialSync>(CredentialSync::Parts{.executor = parts_.executor,
                                                              .access = *access_,
@@ -302,6 +308,14 @@ void ApiServer::publish(const model::AlertEvent& event) {
 
 void ApiServer::publish(const model::Event& event) {
   endpoints_->stream.publish(event);
+}
+
+void ApiServer::publish(const model::AlertList& about_monitor) {
+  endpoints_->stream.publish(about_monitor);
+}
+
+void ApiServer::publish_refresh(const std::string& cluster) {
+  endpoints_->stream.publish_refresh(cluster);
 }
 
 std::string ApiServer::address() const {

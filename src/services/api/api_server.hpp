@@ -129,6 +129,8 @@ class ApiServer {
   void publish(const model::ClusterView& view);
   void publish(const model::AlertEvent& event);
   void publish(const model::Event& event);
+  void publish(const model::AlertList& about_monitor);
+  void publish_refresh(const std::string& cluster);
 
   /// The address that the server listens on: "0.0.0.0:8080".
   std::string address() const;

@@ -116,18 +116,18 @@ Task<> Daemon::close_state() {
 
 Result<void> Daemon::start_notifications() {
   auto log_event = [this](store::EventLogEntry event, store::Change* change) {
-    if (change != nullptr)
-      history_->record(std::move(event), *change);
-    else
-      history_->record(std::move(event));
+    if (change != nullptr) return history_->record(std::move(event), *change);
+    // An attempt to deliver a notification.
+    if (api_) api_->publish_refresh(event.cluster);
+    history_->record(std::move(event));
   };
   auto on_alerts = [this](const std::vector<model::AlertEvent>& events,
                           std::span<const alert::ProblemPtr> problems) {
     const auto now = SystemClock{}.now();
     if (console_) console_->print(events, problems, now);
-    for (const auto& event : events) {
-      if (api_) api_->publish(event);
-    }
+    if (!api_) return;
+    for (const auto& event : events) api_->publish(event);
+    api_->publish(notifications_->monitor_alerts().active());
   };
   ETCDMON_TRY(notifications_,
               Notifications::open(settings_, {.executor = loop_.get_executor(),

@@ -77,6 +77,10 @@ std::string summary_state(const std::string& name, const ClusterView& view) {
   write_summary(json, name, view);
   const auto& headline = view.conclusion.headline;
   json.member("text", headline.text).member("impact", headline.impact);
+  // The row does not have these, but the pages that are read again after its change do.
+  json.key("members").begin_array();
+  for (const auto& member : view.conclusion.members) json.value(name_of(member.state));
+  json.end_array();
   return json.take();
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <charconv>
 #include <utility>
 
@@ -26,10 +27,10 @@ constexpr auto kMaxConnectionTime = 1min;
 // Messages are kept for so long after the last client has disconnected.
 constexpr auto kResumeTime = 5min;
 
-constexpr std::array<std::string_view, 3> kTypeNames{"status", "alert", "event"};
+constexpr std::array<std::string_view, 4> kTypeNames{"status", "alert", "event", "refresh"};
 
 std::string_view name_of_type(unsigned type) {
-  return kTypeNames.at(type == 1 ? 0 : type == 2 ? 1 : 2);
+  return kTypeNames.at(static_cast<std::size_t>(std::countr_zero(type)));
 }
 
 std::string event_data(const model::Event& event, std::string_view member) {
@@ -51,7 +52,7 @@ Result<unsigned> types_of(const net::Request& request) {
     const auto found = std::ranges::find(kTypeNames, word);
     if (found == kTypeNames.end()) {
       return Error{ErrorCode::kInvalidArgument,
-                   fmt::format("types: \"{}\" is not one of status, alert, event", word)};
+                   fmt::format("types: \"{}\" is not one of status, alert, event, refresh", word)};
     }
     types |= 1U << static_cast<unsigned>(found - kTypeNames.begin());
   }
@@ -148,8 +149,10 @@ net::Response EventStream::answer(const net::Request& request, const Caller& cal
 }
 
 bool EventStream::wants(const Client& client, Type type, std::string_view cluster) const {
-  return (client.types & type) != 0 && (client.cluster.empty() || client.cluster == cluster) &&
-         client.caller.may_see(cluster);
+  if ((client.types & type) == 0) return false;
+  // This message has no content that a client could be forbidden to see.
+  if (type == kRefresh && cluster.empty()) return true;
+  return (client.cluster.empty() || client.cluster == cluster) && client.caller.may_see(cluster);
 }
 
 void EventStream::send_first(Client& client, const net::Request& request) {
@@ -246,6 +249,19 @@ void EventStream::publish(const model::Event& event) {
   const auto view = views_.view(event.cluster);
   publish(kEvent, event.cluster,
           event_data(event, view ? rest::name_in(*view, event.member) : std::string()));
+}
+
+void EventStream::publish(const model::AlertList& about_monitor) {
+  if (*about_monitor == *about_monitor_) return;
+  about_monitor_ = about_monitor;
+  publish_refresh(std::string(alert::kThisMonitor));
+}
+
+void EventStream::publish_refresh(const std::string& cluster) {
+  if (!in_use()) return;
+  JsonWriter json;
+  json.begin_object().member_or_null("cluster", cluster).end_object();
+  publish(kRefresh, cluster, json.take());
 }
 
 void EventStream::publish(Type type, const std::string& cluster, std::string_view data) {

@@ -29,9 +29,9 @@ struct EventStreamOptions {
   std::chrono::milliseconds heartbeat{15'000};
 };
 
-/// `?cluster=NAME&types=status,alert,event`. A new client first gets the current state, then the
-/// message `ready`, then every change. A client that reconnects with `Last-Event-ID` gets the
-/// messages that it missed instead of the current state, if they are still kept.
+/// `?cluster=NAME&types=status,alert,event,refresh`. A new client first gets the current state,
+/// then the message `ready`, then every change. A client that reconnects with `Last-Event-ID` gets
+/// the messages that it missed instead of the current state, if they are still kept.
 ///
 /// Each message is rendered and compressed once for all clients, also those of the current state,
 /// which a client receives in parts. Clients that read too slowly are disconnected.
@@ -57,9 +57,14 @@ class EventStream {
   void publish(const model::ClusterView& view);
   void publish(const model::AlertEvent& event);
   void publish(const model::Event& event);
+  /// The alerts about the monitor itself. Their texts change without an AlertEvent.
+  void publish(const model::AlertList& about_monitor);
+  /// Reports a change that has no message of its own, such as a delivery or a new silence.
+  /// `cluster` is empty if it may concern any of them.
+  void publish_refresh(const std::string& cluster);
 
  private:
-  enum Type : unsigned { kStatus = 1U, kAlert = 2U, kEvent = 4U, kAll = 7U };
+  enum Type : unsigned { kStatus = 1U, kAlert = 2U, kEvent = 4U, kRefresh = 8U, kAll = 15U };
   using Text = std::shared_ptr<const std::string>;
 
   struct Message {
@@ -107,6 +112,7 @@ class EventStream {
   std::list<Client> clients_;
   SteadyTime last_client_;  ///< when there was a client
   std::uint64_t last_id_ = 0;
+  model::AlertList about_monitor_;  ///< last published
   StateMessages state_;
   CompressedTexts compressed_;
   std::deque<Message> recent_;                              ///< the last one has `last_id_`

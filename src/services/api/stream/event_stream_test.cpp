@@ -188,6 +188,31 @@ TEST_F(EventStreamTest, SendsAFiringAlertWithTheIncidentThatItHasJoined) {
   EXPECT_THAT(received(*sink), HasSubstr(R"("incident_id":null)"));
 }
 
+TEST_F(EventStreamTest, ReportsOtherChangesToThoseWhoMaySeeTheirCluster) {
+  caller = test::caller_on("test", {auth::Action::kRead});
+  const auto sink = follow();
+  received(*sink);
+  stream.publish_refresh("prod");
+  EXPECT_THAT(received(*sink), IsEmpty());
+  stream.publish_refresh("test");
+  EXPECT_THAT(received(*sink), EndsWith("event: refresh\ndata: {\"cluster\":\"test\"}\n\n"));
+  stream.publish_refresh({});
+  EXPECT_THAT(received(*sink), EndsWith("event: refresh\ndata: {\"cluster\":null}\n\n"));
+}
+
+TEST_F(EventStreamTest, ReportsEachChangeOfTheAlertsAboutTheMonitorOnce) {
+  const auto sink = follow("?types=refresh");
+  received(*sink);
+  for (const char* const summary : {"The first error.", "The second error."}) {
+    model::Alert alert;
+    alert.summary = summary;
+    const model::AlertList alerts = std::vector{std::make_shared<const model::Alert>(alert)};
+    stream.publish(alerts);
+    stream.publish(alerts);
+    EXPECT_EQ(count_of(received(*sink), "event: refresh\n"), 1U) << summary;
+  }
+}
+
 TEST_F(EventStreamTest, ResumesWithMissedMessages) {
   const auto first = follow();
   const auto seen = last_id(received(*first));
