@@ -130,6 +130,10 @@ double OwnRequests::Counter::split(double& value, double most) {
 }
 
 double OwnRequests::not_removed(std::size_t kind) const {
+  // The first page has the requests of the member's whole life, so it always has enough of them. A
+  // request that was removed from it by mistake would be a client's on the next page.
+  if (!has_page_)
+    return static_cast<std::int32_t>(ended_before_scrape_.at(kind) - removed_.at(kind));
   // Many requests are open during a stall, but the answers of only a few can be on their way.
   constexpr std::uint32_t kMostAnswered = 2;
   const auto open = kind < kSucceeded ? open_.at(kind) : std::min(open_.at(kind), kMostAnswered);
@@ -181,6 +185,7 @@ void OwnRequests::remove_from(const Digest& digest, std::span<double> row, bool 
       removed_.at(kind) = ended_before_last_page_.at(kind);
   }
   ended_before_last_page_ = ended_before_scrape_;
+  has_page_ = true;
 }
 
 }  // namespace etcdmon::collect

@@ -89,6 +89,7 @@ class OwnRequests {
   std::array<Counter, kErrorGroups.size()> failures_{};
   std::size_t last_failure_ = 0;  ///< in kErrorGroups: the code that the monitor got last
   std::size_t last_removed_ = 0;  ///< in kErrorGroups
+  bool has_page_ = false;
   Watches watches_{};
   RejectionCounter rejections_;
 };

@@ -234,6 +234,21 @@ TEST_F(ClientRequests, SamplesOfTheWritesAreNoWatchers) {
   EXPECT_EQ(member_.get(Metric::kWatchers), 8);
 }
 
+TEST(FirstPage, ProbesThatAreOpenMeanwhileAreNoFailuresOfClients) {
+  test::ScriptedMember member;
+  member.calls("Status", 500);
+  member.calls("Range", 40, "Canceled");
+  auto& own = *member.metrics().own_requests();
+  own.on_started(kOwnRangePath);
+  member.start_calls("Range", 1);
+  member.scrape();
+  own.on_ended(kOwnRangePath, true, ErrorCode::kDeadlineExceeded);
+  member.end_calls("Range", 1, "Canceled");
+  member.calls("Status", 6);
+  member.scrape();
+  EXPECT_EQ(member.get(Metric::kErrorRatio), 0);
+}
+
 TEST_F(ClientRequests, ARestartDoesNotCarryProbesOver) {
   serve_own_reads(500);
   member_.scrape();
