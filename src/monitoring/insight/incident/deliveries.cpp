@@ -20,6 +20,8 @@ using store::Attempt;
 
 // Channels that receive the same news within this time are one entry.
 constexpr std::chrono::minutes kNotifiedTogether{1};
+// A longer delay is a part of the incident's story.
+constexpr std::chrono::seconds kRetriedAtOnce{5};
 
 /// What a message said. Both are empty if the event log does not have it.
 struct MessageTopic {
@@ -112,7 +114,7 @@ std::vector<DeliveredMessage> delivered_messages(const model::Incident& incident
   return fold_reminders(std::move(messages));
 }
 
-// The first failure since a channel's last delivery, unless retries have made up for it.
+// The first failure since a channel's last delivery, unless a retry has made up for it at once.
 std::vector<const Attempt*> missed_messages(const std::vector<const Attempt*>& attempts) {
   struct Failures {
     const Attempt* first = nullptr;
@@ -124,9 +126,9 @@ std::vector<const Attempt*> missed_messages(const std::vector<const Attempt*>& a
     if (attempt->outcome != "delivered") {
       auto& failures = failing.try_emplace(attempt->channel, Failures{attempt}).first->second;
       failures.has_rejection |= attempt->outcome == "rejected";
-    } else if (const auto over = failing.extract(attempt->channel);
-               !over.empty() && over.mapped().has_rejection) {
-      missed.push_back(over.mapped().first);
+    } else if (const auto over = failing.extract(attempt->channel); !over.empty()) {
+      const auto& [first, has_rejection] = over.mapped();
+      if (has_rejection || attempt->at - first->at > kRetriedAtOnce) missed.push_back(first);
     }
   }
   for (const auto& [channel, failures] : failing) missed.push_back(failures.first);

@@ -165,6 +165,20 @@ TEST(IncidentTimeline, HasEachMessageThatWasDelivered) {
                                  "14400 notification slack notified that QuorumLost is resolved"));
 }
 
+TEST(IncidentTimeline, KeepsAFailedDeliveryAfterItsRetryHasSucceeded) {
+  IncidentLogs logs;
+  for (const auto after : {10s, 20s, 110s}) {
+    logs.attempts.push_back({.channel = "webhook",
+                             .at = kOutageBegan + after,
+                             .outcome = after == 110s ? "delivered" : "retry",
+                             .why = "HTTP 500"});
+  }
+  auto lines = lines_of(quorum_lost(), logs);
+  std::erase_if(lines, [](const auto& line) { return line.find("notification") == line.npos; });
+  EXPECT_THAT(lines, ElementsAre("10 notification webhook could not be notified: HTTP 500",
+                                 "110 notification webhook notified"));
+}
+
 TEST(IncidentTimeline, NamesTheRequestsThatFailed) {
   auto incident = quorum_lost();
   model::Alert alert;
