@@ -35,8 +35,8 @@ bool has_left(const Alert& alert, const RuleInput& input) {
 // first answer shows that it is back, and the first health check that an outage is over.
 bool can_judge_at_once(const Rule& rule, const RuleInput& input) {
   const auto& assessment = input.assessment;
-  // The start has loaded the configuration.
-  if (rule.name == kReloadRefused) return true;
+  // The start has loaded the configuration. A broken channel that is still in it stays broken.
+  if (rule.name == kReloadRefused || rule.name == kChannelBroken) return true;
   if (rule.problem == ProblemKind::kNoQuorum)
     return assessment.quorum.has_quorum == true && assessment.leader.leader;
   // The judgement continues these after a restart, so they are missing only if they have ended.

@@ -210,7 +210,7 @@ TEST_F(MonitorAlertsTest, AChannelThatIsRemovedIsNotBrokenAnyMore) {
   fail("slack");
   messages();
   start({"email"});
-  EXPECT_THAT(messages(5min),
+  EXPECT_THAT(messages(1min),
               ElementsAre(HasSubstr("email: Notifications to slack are no longer")));
 }
 
