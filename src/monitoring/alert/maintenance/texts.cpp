@@ -1,10 +1,12 @@
 #include "alert/maintenance/texts.hpp"
 
 #include <algorithm>
+#include <vector>
 
 #include <fmt/format.h>
 
 #include "alert/headline/names.hpp"
+#include "alert/maintenance/expected_alerts.hpp"
 #include "alert/problem/present_problems.hpp"
 #include "base/units.hpp"
 
@@ -23,6 +25,25 @@ std::string describe_pause(const Maintenance& maintenance) {
   const auto& pause = maintenance.longest_pause;
   return pause ? fmt::format("Writes paused for at most {}.", human_duration(pause->length))
                : std::string("No pause in writes was observed.");
+}
+
+Headline headline_of_ended(const Maintenance& maintenance) {
+  Headline out{.text = "Maintenance has ended.",
+               .impact = describe_pause(maintenance),
+               .tone = Tone::kOk,
+               .since = maintenance.starts_at,
+               .until = maintenance.ended_at.value_or(maintenance.until)};
+  std::vector<std::string> down;
+  for (const auto& member : maintenance.members) {
+    if (member.state == model::MaintainedMember::State::kStopped || is_down_out_of_turn(member))
+      down.push_back(member.name);
+  }
+  if (down.empty()) return out;
+  const auto rest =
+      fmt::format(" {} still down. {}", down.size() == 1 ? "was" : "were", out.impact);
+  out.impact = join_to_fit(down, kLongestImpact - rest.size()) + rest;
+  out.tone = Tone::kNotice;
+  return out;
 }
 
 std::string describe_alerts(const model::ClusterView& view) {
@@ -63,12 +84,7 @@ Headline headline_of(const Maintenance& maintenance, WallTime now) {
     return {.text = "Maintenance was cancelled.",
             .impact = "No alerts were suppressed.",
             .tone = Tone::kOk};
-  if (maintenance.ended_at || now >= maintenance.until)
-    return {.text = "Maintenance has ended.",
-            .impact = describe_pause(maintenance),
-            .tone = Tone::kOk,
-            .since = maintenance.starts_at,
-            .until = maintenance.ended_at.value_or(maintenance.until)};
+  if (maintenance.ended_at || now >= maintenance.until) return headline_of_ended(maintenance);
   if (now < maintenance.starts_at)
     return {.text = "Maintenance starts at {since}.",
             .impact = "Until then, all alerts are sent.",

@@ -34,5 +34,18 @@ TEST(MaintenanceStart, CountsTheAlertsThatNeedAttention) {
   }
 }
 
+TEST(MaintenanceEnd, NamesAMemberThatIsStillDown) {
+  using State = model::MaintainedMember::State;
+  model::Maintenance maintenance;
+  maintenance.ended_at = WallTime();
+  maintenance.members = {{.id = MemberId{1}, .name = "m1", .state = State::kDone},
+                         {.id = MemberId{2}, .name = "m2", .state = State::kDone}};
+  EXPECT_EQ(headline_of(maintenance, WallTime()).tone, model::Tone::kOk);
+  maintenance.members[1].state = State::kStopped;
+  const auto headline = headline_of(maintenance, WallTime());
+  EXPECT_EQ(headline.tone, model::Tone::kNotice);
+  EXPECT_THAT(headline.impact, testing::StartsWith("m2 was still down."));
+}
+
 }  // namespace
 }  // namespace etcdmon::alert

@@ -60,8 +60,10 @@ void write_member(JsonWriter& json, const Maintenance& maintenance, std::size_t 
                        maintenance.is_running(now) && maintenance.next.is_safe() &&
                        maintenance.next.member == member.name;
   std::optional<double> down;
-  if (member.stopped_at)
-    down = std::max(0.0, seconds(member.back_at.value_or(now) - *member.stopped_at));
+  if (member.stopped_at) {
+    const auto until = member.back_at.value_or(maintenance.ended_at.value_or(now));
+    down = std::max(0.0, seconds(until - *member.stopped_at));
+  }
   json.begin_object();
   json.member("order", index + 1).member("name", member.name);
   write_id(json, "id", member.id);
