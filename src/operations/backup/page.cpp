@@ -46,6 +46,16 @@ nlohmann::json watched_or_null(const std::optional<WatchedBackups>& watched) {
           {"unread", text_or_null(newest.unread)}};
 }
 
+// Until the first write, the change log has no segment, and so it covers no time.
+bool is_unchanged_since_backup(const BackupsPage& page) {
+  const auto& log = page.changes;
+  if (log.state != CaptureState::kCapturing || log.lag != Duration(0) || log.open_gap) return false;
+  const auto last = summarize(page.backups, {}).last;
+  return std::ranges::any_of(page.backups, [&](const BackupRecord& backup) {
+    return backup.taken_at == last && backup.revision == log.revision;
+  });
+}
+
 }  // namespace
 
 std::optional<Duration> recovery_point(const std::vector<BackupRecord>& backups, WallTime now) {
@@ -57,6 +67,7 @@ std::optional<Duration> recovery_point(const std::vector<BackupRecord>& backups,
 std::optional<Duration> recovery_point(const BackupsPage& page, WallTime now) {
   const auto point = recovery_point(page.backups, now);
   const auto& log = page.changes;
+  if (point && log.covered.empty() && is_unchanged_since_backup(page)) return Duration(0);
   if (!point || log.covered.empty() || log.covered.back().proof == "failed") return point;
   const auto until = log.covered.back().until;
   if (is_from_future(until, now)) return point;

@@ -154,9 +154,11 @@ std::string BackupLoop::page(const std::string& cluster, WallTime now) const {
   if (access != nullptr && !shown.backups.empty()) {
     const auto loss = host_.loss(cluster);
     const auto* const before = loss ? backup_before(*loss, shown.backups) : nullptr;
+    const auto view = host_.view(cluster);
+    const auto form = view ? plan_form_of(view->observation) : PlanForm::kScripts;
     shown.restore_command =
-        restore_command(*access, before == nullptr ? std::string() : before->name);
-    shown.point_in_time_commands = point_in_time_commands(*access);
+        restore_command(*access, before == nullptr ? std::string() : before->name, form);
+    shown.point_in_time_commands = point_in_time_commands(*access, form);
   }
   return to_json_text(shown, now);
 }
@@ -205,6 +207,13 @@ bool BackupLoop::save_deletion(const std::string& name, Reason reason) {
   }
   cluster.changed.set();
   return true;
+}
+
+void BackupLoop::list_again(const std::string& name) {
+  const auto found = clusters_.find(name);
+  if (found == clusters_.end()) return;
+  found->second.may_have_fewer = true;
+  found->second.changed.set();
 }
 
 void BackupLoop::store_changes(const std::string& name) {

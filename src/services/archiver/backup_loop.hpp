@@ -55,6 +55,8 @@ class BackupLoop : public interfaces::BackupService {
   Result<void> request_backup(const std::string& name) override;
   /// Takes a backup before any other work on the cluster. False: there is no such cluster.
   bool save_deletion(const std::string& name, backup::Reason reason);
+  /// After another part of the monitor has made a backup.
+  void list_again(const std::string& name);
   /// Has the capture store what it has received, without waiting for its interval.
   void store_changes(const std::string& name);
   recovery::BackupState state(const std::string& name) const;

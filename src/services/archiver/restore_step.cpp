@@ -2,13 +2,16 @@
 
 #include <algorithm>
 #include <chrono>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "alert/advice/own_command.hpp"
+#include "backup/distribution/distribution.hpp"
 #include "base/printable_text.hpp"
 #include "base/shell_word.hpp"
+#include "base/url.hpp"
 
 namespace etcdmon::archiver {
 
@@ -30,11 +33,12 @@ std::string to_the_second(WallTime time) {
 
 // `variant` gives a plan a directory of its own, since --scripts refuses one that is in use.
 std::string restore_plan_command(const alert::EtcdAccess& access, const std::string& argument,
-                                 const std::string& variant = {}) {
+                                 const std::string& variant = {},
+                                 PlanForm form = PlanForm::kScripts) {
   std::string command = "backup restore-plan";
   if (!argument.empty()) command += " " + argument;
   // Scripts need a shell, which the container does not have.
-  if (access.enter.empty())
+  if (access.enter.empty() && form == PlanForm::kScripts)
     command += " --scripts=" + shell_word("restore-" + access.cluster + variant);
   return alert::own_command(access, command);
 }
@@ -90,17 +94,34 @@ const backup::BackupRecord* backup_before(const NoticedLoss& loss,
   return best;
 }
 
-std::string restore_command(const alert::EtcdAccess& access, std::string_view backup) {
-  if (backup.empty()) return restore_plan_command(access, "--at=latest");
-  // The change log continues only the stored backups, which are named without a directory.
-  const bool is_stored = backup.ends_with(".db") && backup.find_first_of("/\\") == backup.npos;
-  return restore_plan_command(access, shell_word(backup) + (is_stored ? " --at=latest" : ""));
+PlanForm plan_form_of(const model::Observation& seen) {
+  const auto* const procedure = backup::find_distribution(seen.distribution);
+  if (procedure != nullptr && procedure->rollback == nullptr) return PlanForm::kPrintedSteps;
+  const bool runs_on_hosts = procedure == nullptr || procedure->steps == &backup::systemd_steps ||
+                             procedure->steps == &backup::kubeadm_steps;
+  std::set<std::string> hosts;
+  const auto shares_host = [&hosts](const model::MemberEntry& member) {
+    return !member.learner && !member.peer_urls.empty() &&
+           !hosts.emplace(split_url(member.peer_urls.front()).host).second;
+  };
+  return runs_on_hosts && std::ranges::any_of(seen.membership.members, shares_host)
+             ? PlanForm::kPrintedSteps
+             : PlanForm::kScripts;
 }
 
-backup::PointInTimeCommands point_in_time_commands(const alert::EtcdAccess& access) {
+std::string restore_command(const alert::EtcdAccess& access, std::string_view backup,
+                            PlanForm form) {
+  if (backup.empty()) return restore_plan_command(access, "--at=latest", {}, form);
+  // The change log continues only the stored backups, which are named without a directory.
+  const bool is_stored = backup.ends_with(".db") && backup.find_first_of("/\\") == backup.npos;
+  return restore_plan_command(access, shell_word(backup) + (is_stored ? " --at=latest" : ""), {},
+                              form);
+}
+
+backup::PointInTimeCommands point_in_time_commands(const alert::EtcdAccess& access, PlanForm form) {
   return {.get = alert::own_command(access, "ctl get --at=TIME KEY"),
           .revert = alert::own_command(access, "ctl revert --to=TIME PREFIX"),
-          .restore = restore_plan_command(access, "--at=TIME", "-TIME")};
+          .restore = restore_plan_command(access, "--at=TIME", "-TIME", form)};
 }
 
 model::Advice step_after_loss(const alert::EtcdAccess& access, const NoticedLoss& loss,

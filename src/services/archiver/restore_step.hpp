@@ -33,11 +33,19 @@ struct KnownBackups {
 const backup::BackupRecord* backup_before(const NoticedLoss& loss,
                                           std::span<const backup::BackupRecord> backups);
 
+enum class PlanForm : std::uint8_t { kScripts, kPrintedSteps };
+
+/// `restore-plan` refuses to write scripts for a procedure with manual steps, and for members that
+/// share a host.
+PlanForm plan_form_of(const model::Observation& seen);
+
 /// The command that plans the restore of `backup` and the changes after it; empty: the command
 /// chooses one.
-std::string restore_command(const alert::EtcdAccess& access, std::string_view backup);
+std::string restore_command(const alert::EtcdAccess& access, std::string_view backup,
+                            PlanForm form = PlanForm::kScripts);
 
-backup::PointInTimeCommands point_in_time_commands(const alert::EtcdAccess& access);
+backup::PointInTimeCommands point_in_time_commands(const alert::EtcdAccess& access,
+                                                   PlanForm form = PlanForm::kScripts);
 
 model::Advice step_after_loss(const alert::EtcdAccess& access, const NoticedLoss& loss,
                               const KnownBackups& backups);

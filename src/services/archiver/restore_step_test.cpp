@@ -91,6 +91,26 @@ TEST(PointInTimeCommands, NameTheClusterAndHavePlaceholders) {
       "etcd-monitor backup restore-plan --at=TIME --scripts=restore-prod-TIME --cluster=prod");
 }
 
+TEST(RestoreCommand, AsksForScriptsOnlyWhereTheyCanBeWritten) {
+  const struct {
+    const char* distribution;
+    const char* second_host;
+    bool has_scripts;
+  } table[] = {{"", "b", true},        {"", "a", false},    {"systemd", "a", false},
+               {"kubeadm", "b", true}, {"demo", "a", true}, {"talos", "b", false}};
+  for (const auto& [distribution, second_host, has_scripts] : table) {
+    model::Observation seen;
+    seen.distribution = distribution;
+    seen.membership.members.resize(2);
+    seen.membership.members[0].peer_urls = {"http://a:2380"};
+    seen.membership.members[1].peer_urls = {std::string("http://") + second_host + ":2381"};
+    const auto form = plan_form_of(seen);
+    for (const auto& command : {restore_command({.cluster = "prod"}, "", form),
+                                point_in_time_commands({.cluster = "prod"}, form).restore})
+      EXPECT_EQ(command.find("--scripts") != command.npos, has_scripts) << distribution;
+  }
+}
+
 TEST(StepAfterLoss, SaysWhatIsUnknownAboutTheBackups) {
   auto loss = kNoticedLoss;
   loss.intact_at = loss.noticed_at;

@@ -431,5 +431,17 @@ TEST(ChangeLogStatus, ShortensTheRecoveryPoint) {
   EXPECT_EQ(recovery_point(page, at_hour(8)), 8h);
 }
 
+TEST(ChangeLogStatus, KnowsThatAClusterWithoutWritesWouldLoseNothing) {
+  StoredLog log;
+  log.backups[0].verification.state = Verification::State::kRestored;
+  BackupsPage page{.backups = log.backups};
+  page.changes.state = CaptureState::kCapturing;
+  page.changes.lag = 0s;
+  page.changes.revision = log.backups[0].revision;
+  EXPECT_EQ(recovery_point(page, at_hour(8)), 0s);
+  page.changes.revision = log.backups[0].revision + 1;
+  EXPECT_EQ(recovery_point(page, at_hour(8)), 8h);
+}
+
 }  // namespace
 }  // namespace etcdmon::backup

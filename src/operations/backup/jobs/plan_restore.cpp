@@ -113,8 +113,8 @@ Result<PlannedRestore> plan_restore(Job& job, const PlanOrder& order) {
   if (directory.empty()) return plan_steps(job, order);
   // Other scripts may be the only way back from a restore.
   std::error_code failure;
-  if (fs::exists(directory, failure) &&
-      !(fs::is_directory(directory, failure) && fs::is_empty(directory, failure))) {
+  const bool existed = fs::exists(directory, failure);
+  if (existed && !(fs::is_directory(directory, failure) && fs::is_empty(directory, failure))) {
     return Error{ErrorCode::kFailedPrecondition,
                  fmt::format("--scripts: {} is not an empty directory. Continue the restore from "
                              "that directory, or specify a new one",
@@ -129,6 +129,7 @@ Result<PlannedRestore> plan_restore(Job& job, const PlanOrder& order) {
     planned = written.error();
   }
   remove_unfinished_plan(directory);
+  if (!existed) fs::remove(directory, failure);
   return planned;
 }
 

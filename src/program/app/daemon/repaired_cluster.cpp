@@ -78,6 +78,7 @@ Task<std::string> back_up_for_repair(const Repairs::Parts& parts, std::string cl
   if (!configuration) co_return fmt::format(kNone, configuration.error().message);
   archiver::BackupInput input{.cluster = cluster, .configuration = *std::move(configuration)};
   const auto output = co_await run_backup(parts.executor, std::move(input), limit);
+  parts.backups.list_again(cluster);
   if (!output) co_return fmt::format(kNone, output.error().message);
   std::string text = "A backup was taken before the history was deleted.";
   for (const auto& warning : output->warnings)

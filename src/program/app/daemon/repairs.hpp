@@ -36,7 +36,7 @@ class Repairs final : public api::RepairService {
     StateDatabase& state;
     const ClusterAccess& access;
     const Settings& settings;
-    const Backups& backups;
+    Backups& backups;
     EventPublisher& events;
     Logger logger;
   };
