@@ -117,11 +117,8 @@ std::string describe_unknown_room(const ClusterFacts& facts, const std::vector<M
     if (is_planned && !is_room_known(facts, member.id)) names.push_back(name_or_id(member));
   }
   if (names.empty()) return {};
-  return fmt::format(
-      "It is not known whether these members have enough disk space for a copy of their data: {}. "
-      "Set "
-      "`node_exporter_url` to find out.",
-      fmt::join(names, ", "));
+  return fmt::format("Free disk space for a copy of the data is unknown on {}.",
+                     fmt::join(names, ", "));
 }
 
 }  // namespace etcdmon::repair

@@ -233,12 +233,10 @@ TEST(DiskRoom, IsMentionedInTheReasonOfARepairIfItIsUnknown) {
     const auto reason = [&scene] {
       return decide(scene.options, scene.memory, scene.facts, test::now()).plan.reason;
     };
-    EXPECT_THAT(reason(), Not(HasSubstr("not known")));
+    EXPECT_THAT(reason(), Not(HasSubstr("is unknown")));
     scene.facts.disks.erase(scene.facts.disks.begin());
     scene.facts.disks[0].is_current = false;
-    EXPECT_THAT(reason(),
-                HasSubstr("not known whether these members have enough disk space for a copy "
-                          "of their data: m1, m2."));
+    EXPECT_THAT(reason(), HasSubstr("disk space for a copy of the data is unknown on m1, m2."));
   }
 }
 

@@ -32,10 +32,7 @@ std::span<const Distribution* const> all() {
 }
 
 const Distribution& unknown() {
-  static constexpr Distribution kUnknown{
-      .name = {},
-      .note =
-          "The command is for systemd, because it is unknown how etcd is run: set `distribution`."};
+  static constexpr Distribution kUnknown{.name = {}, .note = "The command is for systemd."};
   return kUnknown;
 }
 

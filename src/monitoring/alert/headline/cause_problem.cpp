@@ -4,6 +4,10 @@
 #include <memory>
 #include <string>
 
+#include <fmt/format.h>
+
+#include "alert/headline/names.hpp"
+
 namespace etcdmon::alert {
 
 namespace {
@@ -24,8 +28,8 @@ CauseProblem problem_of_cause(const model::Diagnosis& cause) {
   switch (cause.kind) {
     case kDisk:
       if (!cause.is_confident())
-        return {"A disk may be slow.", "Writes may be slow.", kSlowRule, true};
-      return {"A disk is slow.", "It is delaying writes.", kSlowRule, true};
+        return {"A disk may be slow.", "The disk of {} may be delaying writes.", kSlowRule, true};
+      return {"A disk is slow.", "The disk of {} is delaying writes.", kSlowRule, true};
     case kDefragmentation:
       return {"A member is being defragmented.", "Requests to it wait until it has finished.",
               name_of(model::Check::kDefragmenting), true};
@@ -49,9 +53,12 @@ CauseProblem problem_of_cause(const model::Diagnosis& cause) {
 }  // namespace
 
 model::Headline describe_cause(const model::Diagnosis& cause) {
+  constexpr std::size_t kRoomForNames = 50;
   const auto problem = problem_of_cause(cause);
+  const auto names =
+      cause.members.empty() ? std::string("a member") : join_to_fit(cause.members, kRoomForNames);
   return {.text = std::string(problem.text),
-          .impact = std::string(problem.impact),
+          .impact = fmt::format(fmt::runtime(problem.impact), names),
           .tone = model::Tone::kNotice};
 }
 
