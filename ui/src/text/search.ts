@@ -43,9 +43,16 @@ export function sectionsOf(file: string, tokens: readonly Token[]): Section[] {
 const FILLERS = "a|an|the|is|are|do|does|i|my|how|what|why|can|to|of|in|on|for|from|with";
 const FILLER = new RegExp(`^(${FILLERS})$`);
 
+/** In lower case, and without the punctuation that ends a sentence. */
+const phraseOf = (query: string) =>
+  query
+    .trim()
+    .toLowerCase()
+    .replace(/(\w)[.!?:;]+(?=\s|$)/g, "$1");
+
 /** What a query asks for, in lower case: "How do I restore backups?" is "restor" and "backup". */
 export function termsOf(query: string): string[] {
-  const words = query.toLowerCase().match(/[^\s"“”?,]+/g) ?? [];
+  const words = phraseOf(query).match(/[^\s"“”?,]+/g) ?? [];
   const terms = words.filter((word) => !FILLER.test(word));
   return (terms.length > 0 ? terms : words).map((word) => word.replace(/^([a-z]{4,}?)(ing|ed|es|e|s)$/, "$1"));
 }
@@ -53,13 +60,14 @@ export function termsOf(query: string): string[] {
 /** A runbook does not call itself one, so in runbooks that word is not looked for. */
 const withoutKind = (query: string) => query.replace(/(^|\s)runbooks?(\s+(for|of))?(?=\s|$)/gi, "").trim() || query;
 
-const literal = (term: string) => `${term.replace(/\W/g, "\\$&")}\\w*`;
+/** A short word must begin a word: "out" is not in "timeout". */
+const literal = (term: string) => `${/^[a-z]{1,3}$/.test(term) ? "\\b" : ""}${term.replace(/\W/g, "\\$&")}\\w*`;
 
 /** `inOrder` finds "restore the cluster from a backup" for "restore cluster from backup". */
 function askedBy(query: string) {
   const terms = termsOf(query);
   const inOrder = terms.length > 1 ? new RegExp(terms.map(literal).join(`(?: (?:${FILLERS}))* `)) : undefined;
-  return { terms, inOrder, phrase: query.trim().toLowerCase() };
+  return { terms: terms.map((term) => new RegExp(literal(term), "g")), inOrder, phrase: phraseOf(query) };
 }
 
 /** The sections that have all terms. Matches in titles count most, then the whole query, then repeated matches. */
@@ -71,8 +79,8 @@ export function search(sections: readonly Section[], query: string): Section[] {
       part.toLowerCase(),
     );
     const scores = terms.map((term) => {
-      const inTitles = ((heading || page).includes(term) ? 3 : 0) + (page.includes(term) ? 2 : 0);
-      return inTitles + Math.min(2, Math.log1p(text.split(term).length - 1));
+      const inTitles = ((heading || page).match(term) ? 3 : 0) + (page.match(term) ? 2 : 0);
+      return inTitles + Math.min(2, Math.log1p(text.match(term)?.length ?? 0));
     });
     const all = `${heading} ${text}`;
     const bonus =
@@ -88,7 +96,7 @@ export function excerptOf({ text }: Section, query: string): string[] {
   const terms = termsOf(query);
   const lower = text.toLowerCase();
   const byRarity = [...terms].sort((a, b) => lower.split(a).length - lower.split(b).length);
-  const first = [query.trim().toLowerCase(), ...byRarity].map((each) => lower.indexOf(each)).find((at) => at >= 0) ?? 0;
+  const first = [phraseOf(query), ...byRarity].map((each) => lower.indexOf(each)).find((at) => at >= 0) ?? 0;
   const pattern = new RegExp(`(${terms.map(literal).join("|")})`, "i");
   const from = first > 60 ? text.lastIndexOf(" ", first - 60) + 1 : 0;
   const to = text.indexOf(" ", first + 140);
