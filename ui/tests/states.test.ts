@@ -133,7 +133,9 @@ test("a range is marked, compared with any other one, and linked", async () => {
   };
   await page.getByText("latest values").waitFor();
   await page.getByText("Requires node_exporter").waitFor();
+  await page.keyboard.down("Shift");
   await drag(300, 500, 300);
+  await page.keyboard.up("Shift");
   await saveScreenshot(page, "marked-range");
   expect(await accessibilityFaults(page)).toEqual([]);
   await page.getByRole("button", { name: "Set as A" }).click();

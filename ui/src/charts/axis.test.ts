@@ -22,6 +22,12 @@ test("of marks at nearly the same place, the worst is drawn", () => {
   expect(texts(1000)).toEqual(["infra3 went down", "leader changed"]);
 });
 
+test("with more rows, lines that are close have their labels too", () => {
+  const restarts = [50, 53, 56, 59].map((at) => ({ at, text: `m${at} restarted`, tone: "warn" as const }));
+  expect(placed(restarts, { from: 0, to: 100 }, 600).length).toBeLessThan(4);
+  expect(placed(restarts, { from: 0, to: 100 }, 600, 4)).toHaveLength(4);
+});
+
 test("a label does not cover another line of its colour", () => {
   const alarms = [92, 86].map((at) => ({ at, text: `alarm at ${at}`, tone: "crit" as const }));
   expect(placed(alarms, { from: 0, to: 100 }, 600).map((label) => label.at)).toEqual([86]);

@@ -2,14 +2,16 @@
 import { useEffect, useRef, useState } from "react";
 import type { Mark } from "../judge/events";
 import { clock, day, minute } from "../text/time";
-import { Marks, spacedMarks } from "./plot";
+import { eventsNear, spacedMarks } from "./plot";
 import { type Range, xOf } from "./scale";
 import { type TimeTick, timeTicks } from "./time_ticks";
 
 const DAY = 86_400_000;
 // Pixels, at the size of the labels.
 const LETTER = 6.2;
+const ABOVE_TEXT = 5;
 const BELOW_TEXT = 19;
+const LABELS_HEIGHT = 27;
 const USUAL_WIDTH = 800;
 
 /** The width of a chart in pixels, and the ref that measures it. */
@@ -69,47 +71,60 @@ export function Axis({ range, cursor, elapsed }: AxisProps) {
 interface Label extends Mark {
   x: number;
   toTheLeft: boolean;
+  /** From 0, the one next to the chart. */
+  row: number;
 }
 
 // Pixels between a label and its line, and after the label.
 const LABEL_MARGIN = 16;
+const ROW_HEIGHT = 15;
 
-/** The labels that have room in a chart of this width, on either side of their lines. */
-export function placed(marks: readonly Mark[], range: Range, pixels = USUAL_WIDTH): Label[] {
-  const taken: [number, number][] = [];
-  const isFree = ([start, end]: [number, number]) =>
-    start >= 0 && end <= 100 && taken.every(([from, to]) => start >= to || end <= from);
-  const drawn = spacedMarks(marks, range);
-  return drawn.flatMap((mark) => {
-    const x = xOf(mark.at, range);
+/** The labels that have room in a chart of this width: on either side of their lines, in the lowest free row. */
+export function placed(marks: readonly Mark[], range: Range, pixels = USUAL_WIDTH, rows = 1): Label[] {
+  const labels: (Label & { from: number; to: number })[] = [];
+  const drawn = spacedMarks(marks, range).map((mark) => ({ ...mark, x: xOf(mark.at, range) }));
+  for (const mark of drawn) {
+    const { x, tone } = mark;
     const width = (100 * (mark.text.length * LETTER + LABEL_MARGIN)) / pixels;
-    const sides: [number, number][] = [
-      [x, x + width],
-      [x - width, x],
-    ];
-    // A label above another line of its colour would seem to name that line.
-    const alike = drawn.filter(({ tone }) => tone === mark.tone).map(({ at }) => xOf(at, range));
-    const side = sides.find(([from, to]) => isFree([from, to]) && !alike.some((other) => from < other && other < to));
-    if (!side) return [];
-    taken.push(side);
-    return { ...mark, x, toTheLeft: side[0] < x };
-  });
+    const places = Array.from({ length: rows }, (_, row) => [
+      { row, from: x, to: x + width },
+      { row, from: x - width, to: x },
+    ]).flat();
+    const isFree = ({ row, from, to }: (typeof places)[number]) =>
+      from >= 0 && to <= 100 && labels.every((other) => other.row !== row || from >= other.to || to <= other.from);
+    // A label right above another line of its colour would seem to name that line.
+    const isClear = ({ row, from, to }: (typeof places)[number]) =>
+      row > 0 || !drawn.some((other) => other.tone === tone && from < other.x && other.x < to);
+    const place = places.find((each) => isFree(each) && isClear(each));
+    if (place) labels.push({ ...mark, ...place, toTheLeft: place.from < x });
+  }
+  return labels;
 }
 
-export function MarkLabels({ marks, range }: { marks: readonly Mark[]; range: Range }) {
+/** It has as many of its `rows` as the labels need. */
+export function MarkLabels({ marks, range, rows = 1 }: { marks: readonly Mark[]; range: Range; rows?: number }) {
   const { chart, width } = useWidth();
+  const labels = placed(marks, range, width, rows);
+  const added = ROW_HEIGHT * Math.max(0, ...labels.map(({ row }) => row));
+  const topOf = (row: number) => added - ROW_HEIGHT * row;
   return (
-    <svg className="labels" aria-hidden="true" ref={chart}>
-      <Marks marks={marks} range={range} top={BELOW_TEXT} />
-      {placed(marks, range, width).map((label) => (
+    <svg className="labels" aria-hidden="true" ref={chart} height={LABELS_HEIGHT + added}>
+      {spacedMarks(marks, range).map(({ at, tone }) => {
+        const x = `${xOf(at, range)}%`;
+        const row = labels.find((label) => label.at === at)?.row;
+        const top = row === undefined ? added + BELOW_TEXT : topOf(row) + ABOVE_TEXT;
+        return <line key={at} className={`event ${tone}`} x1={x} x2={x} y1={top} y2="100%" />;
+      })}
+      {labels.map((label) => (
         <text
-          key={`${label.at} ${label.text}`}
+          key={label.at}
           className={`halo ${label.tone || "ink"}`}
           x={`${label.x}%`}
           dx={label.toTheLeft ? -4 : 4}
-          y="14"
+          y={topOf(label.row) + 14}
           textAnchor={label.toTheLeft ? "end" : "start"}
         >
+          <title>{eventsNear(marks, label.at, range)}</title>
           {label.text}
         </text>
       ))}

@@ -20,6 +20,10 @@ export interface Limit {
   tone?: "" | "warn" | "crit";
 }
 
+export interface Band extends Range {
+  tone: "warn" | "crit";
+}
+
 export interface PlotProps {
   range: Range;
   scale: Scale;
@@ -29,7 +33,7 @@ export interface PlotProps {
   marks?: readonly Mark[];
   unusual?: readonly UnusualValue[];
   /** The times of incidents. */
-  bands?: readonly Range[];
+  bands?: readonly Band[];
   filled?: boolean;
   tick?: (value: number) => string;
   /** The time under the pointer. */
@@ -52,10 +56,16 @@ export function spacedMarks(marks: readonly Mark[], range: Range): Mark[] {
   return kept;
 }
 
-export function Marks({ marks, range, top = 0 }: { marks: readonly Mark[]; range: Range; top?: number }) {
+/** The events that a line at this time stands for, in their order: "m1 unreachable, new leader". */
+export function eventsNear(marks: readonly Mark[], time: number, range: Range): string {
+  const near = marks.filter(({ at }) => Math.abs(xOf(at, range) - xOf(time, range)) < MARK_DISTANCE);
+  return [...new Set(near.sort((a, b) => a.at - b.at).map(({ text }) => text))].join(", ");
+}
+
+export function Marks({ marks, range }: { marks: readonly Mark[]; range: Range }) {
   return spacedMarks(marks, range).map((mark) => {
     const x = `${xOf(mark.at, range)}%`;
-    return <line key={mark.at} className={`event ${mark.tone}`} x1={x} x2={x} y1={top} y2="100%" />;
+    return <line key={mark.at} className={`event ${mark.tone}`} x1={x} x2={x} y1="0" y2="100%" />;
   });
 }
 
@@ -82,14 +92,14 @@ function Unusual({ values, range }: { values: readonly UnusualValue[]; range: Ra
   });
 }
 
-function Bands({ bands, range }: { bands: readonly Range[]; range: Range }) {
-  return bands.map(({ from, to }, index) => {
+function Bands({ bands, range }: { bands: readonly Band[]; range: Range }) {
+  return bands.map(({ from, to, tone }, index) => {
     const [start, end] = [Math.max(0, xOf(from, range)), Math.min(100, xOf(to, range))];
     if (end <= start) return null;
     return (
       <rect
         key={`${from} ${index}`}
-        className="incident-band"
+        className={`incident-band ${tone}`}
         x={`${start}%`}
         width={`${end - start}%`}
         height="100%"

@@ -15,16 +15,21 @@ export interface Selection {
   /** The time under the pointer, or of the arrow keys. */
   cursor: number | null;
   picked: Range | null;
+  /** The range is used as soon as the pointer is released. */
+  isZooming: boolean;
   clear: () => void;
   handlers: {
     onPointerDown: (event: PointerEvent) => void;
     onPointerMove: (event: PointerEvent) => void;
+    onPointerUp: (event: PointerEvent) => void;
+    onPointerCancel: () => void;
     onLostPointerCapture: () => void;
     onPointerLeave: () => void;
     onKeyDown: (event: KeyboardEvent) => void;
   };
 }
 
+/** A drag in a chart zooms in. With Shift, or in a heat strip, whose table follows the selection, it only selects. */
 export function useSelection(range: Range, zoom: (picked: Range) => void): Selection {
   const [cursor, setCursor] = useState<number | null>(null);
   const [picked, setPicked] = useState<Range | null>(null);
@@ -32,6 +37,7 @@ export function useSelection(range: Range, zoom: (picked: Range) => void): Selec
   const start = useRef<{ time: number; x: number } | null>(null);
   /** The chart in which the drag began. */
   const dragged = useRef<DOMRect>();
+  const zooms = useRef(false);
   const length = range.to - range.from;
 
   /** Undefined: beside the charts. */
@@ -69,12 +75,14 @@ export function useSelection(range: Range, zoom: (picked: Range) => void): Selec
   return {
     cursor,
     picked,
+    isZooming: zooms.current && dragged.current !== undefined,
     clear,
     handlers: {
       onPointerDown: (event) => {
         const time = timeAt(event);
         if (event.button !== 0 || time === undefined) return;
         dragged.current = plotAt(event);
+        zooms.current = !event.shiftKey && !(event.target as Element).closest(".heat");
         start.current = { time, x: event.clientX };
         event.currentTarget.setPointerCapture(event.pointerId);
       },
@@ -85,6 +93,14 @@ export function useSelection(range: Range, zoom: (picked: Range) => void): Selec
         const isDragged = event.buttons === 1 && from && Math.abs(event.clientX - from.x) >= MIN_PIXELS;
         if (isDragged && time !== undefined) setPicked(ordered(from.time, time));
       },
+      onPointerUp: (event) => {
+        const [from, time] = [start.current, timeAt(event)];
+        if (!zooms.current || !dragged.current || !from || time === undefined) return;
+        if (Math.abs(event.clientX - from.x) >= MIN_PIXELS) zoom(ordered(from.time, time));
+        clear();
+      },
+      // The browser has taken a touch for scrolling.
+      onPointerCancel: clear,
       onLostPointerCapture: () => {
         start.current = null;
         dragged.current = undefined;

@@ -3,6 +3,7 @@ import { Fragment, useCallback, useMemo, useState } from "react";
 import { address, go, setParameters, useView } from "../address";
 import { Axis } from "../charts/axis";
 import { type Chart, metricsOf, withValues } from "../charts/metrics";
+import { eventsNear } from "../charts/plot";
 import type { Range } from "../charts/scale";
 import { ChartArea, useSelection } from "../charts/selection";
 import { ChartState } from "../components/chart_state";
@@ -98,7 +99,7 @@ function Charts({ enlarged, ...props }: ChartsProps & { enlarged: Panel | undefi
   const history = usePageHistory(cluster, window);
   const columns = useColumns(useMembers(cluster).data?.members);
   const [hidden, setHidden] = useState<ReadonlySet<string>>(new Set());
-  const events = useEvents({ cluster, ...timesOf(window), type: MARKED, limit: 50 });
+  const events = useEvents({ cluster, ...timesOf(window), type: MARKED, limit: 200 });
   const marks = useMemo(() => marksOf(events.data?.events ?? []), [events.data]);
   const incidents = useIncidentRanges(cluster, window);
   const unusual = useUnusualValues(cluster, window);
@@ -128,10 +129,13 @@ function Charts({ enlarged, ...props }: ChartsProps & { enlarged: Panel | undefi
         onZoomOut={() => show({ ...ranges, window: zoomed(window, 1, now) })}
       >
         <div className="cursor-time">
-          <span>{time === null ? "latest values" : `values at ${moment(time, now)}`}</span>
+          <span>
+            {cursor !== null && <b>{eventsNear(marks, cursor, range)} </b>}
+            {time === null ? "latest values" : `values at ${moment(time, now)}`}
+          </span>
         </div>
         {enlarged ? (
-          <PanelChart panel={enlarged} size="full" labelled shared={shared} />
+          <PanelChart panel={enlarged} size="full" shared={shared} />
         ) : (
           <>
             <Grid panels={LARGE} size="large" shared={shared} />
@@ -145,7 +149,7 @@ function Charts({ enlarged, ...props }: ChartsProps & { enlarged: Panel | undefi
             ))}
           </>
         )}
-        {picked && <PickedRange {...{ picked, range, now, actions }} />}
+        {picked && !selection.isZooming && <PickedRange {...{ picked, range, now, actions }} />}
       </ChartArea>
       {(!enlarged || enlarged.id === "database") && (
         <div className="charts">
@@ -180,7 +184,7 @@ function Comparison({ compared, ...props }: ChartsProps & { compared: readonly C
         {charts.map((chart) => (
           <ComparedRow key={chart.metric} chart={chart} {...common} />
         ))}
-        {picked && <PickedRange {...{ picked, range, now, actions }} />}
+        {picked && !selection.isZooming && <PickedRange {...{ picked, range, now, actions }} />}
       </ChartArea>
       <div className="chart">
         <div />

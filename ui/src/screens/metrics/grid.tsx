@@ -22,8 +22,8 @@ export function Grid({ panels, size, shared }: { panels: Panel[]; size: "small" 
   return (
     <>
       <div className={`panels ${size}`}>
-        {shown.map((panel, index) => (
-          <PanelChart key={panel.id} {...{ panel, size, shared }} labelled={size === "large" && index < 2} />
+        {shown.map((panel) => (
+          <PanelChart key={panel.id} {...{ panel, size, shared }} />
         ))}
       </div>
       {others.length > 0 && (

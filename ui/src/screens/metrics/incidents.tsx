@@ -1,6 +1,7 @@
 // The incidents in the range of the charts.
 import { useMemo } from "react";
 import { incidentAddress } from "../../address";
+import type { Band } from "../../charts/plot";
 import type { Range } from "../../charts/scale";
 import { Link } from "../../components/link";
 import { Sign, toneOf } from "../../components/sign";
@@ -15,7 +16,7 @@ import { parse, since } from "../../text/time";
 const NAMED = 3;
 
 /** `to` is infinite while the problem in its headline lasts. */
-export type IncidentRange = Range & { incident: Incident };
+export type IncidentRange = Band & { incident: Incident };
 
 export function useIncidentRanges(cluster: string, window: Window): readonly IncidentRange[] {
   const path = query("/api/v1/incidents", { cluster, severity: "warning", ...timesOf(window), limit: 50 });
@@ -24,7 +25,9 @@ export function useIncidentRanges(cluster: string, window: Window): readonly Inc
     () =>
       (data?.incidents ?? []).flatMap((incident) => {
         const from = parse(incident.problem_began_at);
-        return from === undefined ? [] : [{ incident, from, to: parse(incident.problem_ended_at) ?? Infinity }];
+        const tone = incident.severity === "critical" ? "crit" : "warn";
+        const to = parse(incident.problem_ended_at) ?? Infinity;
+        return from === undefined ? [] : [{ incident, from, to, tone }];
       }),
     [data],
   );

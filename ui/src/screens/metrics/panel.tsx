@@ -3,7 +3,7 @@ import { useMemo } from "react";
 import { setParameters, useView, withParameters } from "../../address";
 import { Axis, MarkLabels } from "../../charts/axis";
 import { limitsIn } from "../../charts/limited_scale";
-import { type Limit, Plot } from "../../charts/plot";
+import { type Band, type Limit, Plot } from "../../charts/plot";
 import { largestOf, type Range, scaleOf, valueAt } from "../../charts/scale";
 import { ChartName } from "../../components/chart_name";
 import { ChartValue } from "../../components/chart_value";
@@ -29,7 +29,7 @@ export interface Shared {
   history: Histories;
   range: Range;
   marks: readonly Mark[];
-  incidents: readonly Range[];
+  incidents: readonly Band[];
   unusual: readonly UnusualValue[];
   columns: readonly Column[];
   /** Keys of lines. */
@@ -41,6 +41,8 @@ export interface Shared {
   current: CurrentMetrics | undefined;
   quota: number | null;
 }
+
+const LABEL_ROWS = 4;
 
 const OPERATIONS = [
   { value: "reads", text: "Reads" },
@@ -158,12 +160,10 @@ function Choosers({ panel, drawing: { source, part, ofMembers } }: { panel: Pane
 interface Props {
   panel: Panel;
   size: "small" | "large" | "full";
-  /** The events are named above the chart. */
-  labelled?: boolean;
   shared: Shared;
 }
 
-export function PanelChart({ panel, size, labelled = false, shared }: Props) {
+export function PanelChart({ panel, size, shared }: Props) {
   const { cluster, history, range, marks, incidents, unusual, columns, hidden, cursor, picked } = shared;
   const { parameters } = useView();
   const drawing = useMemo(
@@ -208,7 +208,7 @@ export function PanelChart({ panel, size, labelled = false, shared }: Props) {
         </Link>
       </div>
       <div className="panel-plot">
-        {labelled && marks.length > 0 && <MarkLabels marks={marks} range={range} />}
+        {size !== "small" && marks.length > 0 && <MarkLabels marks={marks} range={range} rows={LABEL_ROWS} />}
         <Plot
           {...{ range, marks, scale, lines, limits, cursor, picked, gap }}
           bands={incidents}

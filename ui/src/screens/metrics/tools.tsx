@@ -155,7 +155,7 @@ interface PickedProps {
   actions: Record<string, () => void>;
 }
 
-/** On the side of the marked range. */
+/** For a range that was marked with Shift or in a heat strip. On its side. */
 export function PickedRange({ picked, range, now, actions }: PickedProps) {
   const isRight = xOf((picked.from + picked.to) / 2, range) > 50;
   const text = (time: number) => (range.to - range.from <= HOUR ? clock(time) : since(time, now));
