@@ -50,7 +50,9 @@ function electionsFact({ leader, now }: FactSources): Fact | null {
 function databaseFact({ metrics }: FactSources): Fact | null {
   const share = percent(metrics?.db_size, metrics?.db_quota);
   if (share === UNKNOWN) return null;
-  const limit = nextLimit(metrics);
+  const next = nextLimit(metrics);
+  // "Not full within 2 days" would suggest that it is full after them.
+  const limit = next?.forecast.earliest ? next : undefined;
   return {
     value: `${share} of quota`,
     more: limit ? limit.name + limit.forecast.text : `${size(metrics?.db_size)} of ${size(metrics?.db_quota)}`,

@@ -38,6 +38,12 @@ function useEarlier(headline: Headline, at: string | null): Known | undefined {
   return headline.tone === "unknown" ? known.current : undefined;
 }
 
+/** For a headline about the present, which is unknown while the monitor does not respond. */
+export function usePresent(headline: Headline): Headline {
+  const { live, fault } = useConnection();
+  return live ? headline : outOfDate(fault);
+}
+
 interface Props {
   headline: Headline;
   /** Time of the status. */

@@ -1,11 +1,12 @@
 // One row for each member.
 import { memo } from "react";
 import { address } from "../address";
-import type { CurrentMetrics, Member, Severity } from "../data/types";
+import { useNow } from "../data/page";
+import type { CurrentMetrics, Member, Members, Severity } from "../data/types";
 import { databaseOf } from "../judge/current";
 import { probeQuantileOf, type Quantile } from "../judge/latency";
 import { exceededBy } from "../judge/limits";
-import { byName, memberState, nameOf } from "../judge/member";
+import { byName, memberState, membersAt, nameOf } from "../judge/member";
 import { integer, milliseconds, number, size, UNKNOWN } from "../text/units";
 import { withWindow } from "../text/window";
 import { AboveLimit } from "./above_limit";
@@ -17,10 +18,9 @@ import { Sign } from "./sign";
 
 interface Props {
   cluster: string;
-  members: readonly Member[];
+  answer: Members;
   metrics: CurrentMetrics | undefined;
   alertsAreKnown: boolean;
-  now: number;
 }
 
 const headingsOf = (reads: Quantile): [name: string, unit: string, metric?: string][] => [
@@ -31,7 +31,6 @@ const headingsOf = (reads: Quantile): [name: string, unit: string, metric?: stri
   ["Peer p99", "ms", "peer_rtt_p99_seconds"],
   ["CPU", "cores", "cpu_cores"],
   ["Memory", "GB"],
-  ["Certificate", "days left"],
 ];
 
 const readsOf = (metrics: CurrentMetrics | undefined) =>
@@ -41,9 +40,10 @@ const HEADINGS = headingsOf(readsOf(undefined));
 interface HeadProps {
   quota: number | "differs" | null | undefined;
   metrics?: CurrentMetrics | undefined;
+  hasTls?: boolean;
 }
 
-function Head({ quota, metrics }: HeadProps) {
+function Head({ quota, metrics, hasTls = false }: HeadProps) {
   return (
     <thead>
       <tr>
@@ -59,6 +59,13 @@ function Head({ quota, metrics }: HeadProps) {
             {withWindow(unit, metric, metrics?.windows)}
           </th>
         ))}
+        {hasTls && (
+          <th className="num">
+            Certificate
+            <br />
+            days left
+          </th>
+        )}
       </tr>
     </thead>
   );
@@ -87,26 +94,29 @@ export const NoMembers = () => (
   </table>
 );
 
-export const MemberTable = memo(function MemberTable({ members, ...common }: Props) {
+export const MemberTable = memo(function MemberTable({ answer, ...common }: Props) {
+  const now = useNow();
+  const members = membersAt(answer, now);
+  const hasTls = members.some((member) => member.certificates.length > 0);
   const [quota, ...otherQuotas] = new Set(members.flatMap((member) => member.db_quota ?? []));
   return (
     <table className="members">
-      <Head quota={otherQuotas.length > 0 ? "differs" : quota} metrics={common.metrics} />
+      <Head quota={otherQuotas.length > 0 ? "differs" : quota} metrics={common.metrics} hasTls={hasTls} />
       <tbody>
         {byName(members).map((member) => (
-          <Row key={member.id_hex ?? member.name} {...common} member={member} />
+          <Row key={member.id_hex ?? member.name} {...common} {...{ member, hasTls, now }} />
         ))}
       </tbody>
     </table>
   );
 });
 
-type RowProps = Omit<Props, "members"> & { member: Member };
+type RowProps = Omit<Props, "answer"> & { member: Member; hasTls: boolean; now: number };
 
 /** For values that are not metrics. */
 const alerted = (severity: Severity | null) => (severity ? { severity, text: `${severity} threshold` } : undefined);
 
-function Row({ cluster, member, metrics, alertsAreKnown, now }: RowProps) {
+function Row({ cluster, member, metrics, alertsAreKnown, hasTls, now }: RowProps) {
   const measured = metrics?.members.find((each) => each.id_hex === member.id_hex);
   const values = measured?.metrics ?? {};
   const state = memberState(member, alertsAreKnown, now);
@@ -150,11 +160,13 @@ function Row({ cluster, member, metrics, alertsAreKnown, now }: RowProps) {
           {member.responds ? <AboveLimit limit={limit}>{text}</AboveLimit> : UNKNOWN}
         </td>
       ))}
-      <td className="num">
-        <AboveLimit limit={alerted(member.display.certificate_severity)}>
-          {days.length > 0 ? Math.floor(Math.min(...days)) : UNKNOWN}
-        </AboveLimit>
-      </td>
+      {hasTls && (
+        <td className="num">
+          <AboveLimit limit={alerted(member.display.certificate_severity)}>
+            {days.length > 0 ? Math.floor(Math.min(...days)) : UNKNOWN}
+          </AboveLimit>
+        </td>
+      )}
     </tr>
   );
 }

@@ -4,7 +4,8 @@ import { useMembers, useRepairs, useStatus } from "../data/cluster";
 import { resources } from "../data/page";
 import { useRights } from "../data/rights";
 import type { ClusterRepairs, Repair } from "../data/types";
-import { decisionOf, type PlannedStep, stepsOf, titleOf, toneOfRepair } from "../judge/repair";
+import { decisionOf, type PlannedStep, stepsOf, titleOf, toneOfRepair, waitsForPause } from "../judge/repair";
+import { Pauses } from "./pauses";
 import { Prose } from "./prose";
 import { Question } from "./question";
 import { QuorumBar } from "./quorum_bar";
@@ -138,10 +139,14 @@ export function OpenRepair({ repair, plan }: { repair: Repair; plan: ClusterRepa
 
 export const isOpen = ({ state }: Repair) => state === "proposed" || state === "running";
 
-/** The repair of a cluster that is proposed or runs; nothing without one. */
+/** The repair of a cluster that is proposed or runs, or the pause that keeps the repair of an outage from starting. */
 export function CurrentRepair({ cluster }: { cluster: string }) {
   const answer = useRepairs().data;
+  const hasOutage = useStatus(cluster).data?.headline.tone === "critical";
   const repair = answer?.repairs.find((each) => each.cluster === cluster && isOpen(each));
-  if (!repair) return null;
-  return <OpenRepair repair={repair} plan={answer?.clusters.find((each) => each.cluster === cluster)} />;
+  const plan = answer?.clusters.find((each) => each.cluster === cluster);
+  if (repair) return <OpenRepair repair={repair} plan={plan} />;
+  if (!plan || !waitsForPause(plan)) return null;
+  const pauses = plan.pauses.filter(({ kind }) => kind === "recover_space");
+  return hasOutage && pauses.length > 0 ? <Pauses plan={{ ...plan, pauses }} /> : null;
 }

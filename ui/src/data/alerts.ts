@@ -10,7 +10,7 @@ import type { Alert, AlertHistory, Alerts } from "./types";
 const NONE: Alert[] = [];
 // Each is a request of its own.
 const MAX_CLUSTERS = 30;
-const OPTIONS = { every: 20_000, topics: ["alert"] } as const;
+const OPTIONS = { every: 20_000, topics: ["alert", "status"] } as const;
 
 /** The lists of several clusters as one source, which is the same array until one of them changes. */
 class Lists {
@@ -56,8 +56,8 @@ export function useListedAlerts(cluster: string | null): Resource<readonly Alert
     const details = new Map(listed.map((alert) => [alert.id, alert]));
     const merge = (alert: Alert) => {
       const detail = details.get(alert.id);
-      // The stream does not say when the problem of an alert ends, or when the alert joins another incident.
-      if (detail?.problem_ended_at) return detail;
+      // The stream reports only a new state or severity, and not a new text, incident or end of the problem.
+      if (detail?.state === alert.state && detail.severity === alert.severity) return detail;
       return { ...detail, ...alert, incident_id: detail?.incident_id ?? alert.incident_id };
     };
     return { data: all.data?.map(merge), problem: all.problem };

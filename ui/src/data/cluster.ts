@@ -24,7 +24,7 @@ import type {
 // This page is requested at this interval, which shows that the server answers; the event stream sends the rows that have
 // changed, and reports when other pages have.
 const HEARTBEAT = { every: 3000, vital: true } as const;
-const STATE = { every: 15_000, topics: ["status"], urgent: true } as const;
+const STATE = { every: 15_000, topics: ["status", "alert", "event"], urgent: true, together: true } as const;
 const CLUSTERS = "/api/v1/clusters";
 const REPAIRS = "/api/v1/repairs";
 
@@ -40,6 +40,22 @@ export function updateClusters(rows: ReadonlyMap<string, ClusterSummary>): void 
   };
   resources.update<Clusters>(CLUSTERS, ({ clusters }) => ({ clusters: clusters.map(newest) }));
 }
+
+const rowStates = new Map<string, string>();
+
+/** Returns whether the state in this row differs from that in the cluster's last one. */
+export function noteRow({ name, headline, available, alerts_firing: firing }: ClusterSummary): boolean {
+  const [before, state] = [rowStates.get(name), `${headline.text} ${available} ${firing}`];
+  rowStates.set(name, state);
+  return before !== undefined && before !== state;
+}
+
+/** While the event stream is interrupted, the heartbeat is the first to learn of a change. */
+export const followRows = () =>
+  resources.subscribe(CLUSTERS, HEARTBEAT, () => {
+    for (const row of (resources.get(CLUSTERS).data as Clusters | undefined)?.clusters ?? [])
+      if (noteRow(row)) resources.touch("status", row.name);
+  });
 
 /** The alerts about the monitor itself have this in the place of a cluster's name. */
 export const THIS_MONITOR = "etcd-monitor";
@@ -61,20 +77,19 @@ export const useCurrentMetrics = (cluster: string | null) =>
 const NO_LIMITS: readonly MetricLimit[] = [];
 export const useLimits = (cluster: string): readonly MetricLimit[] =>
   useResource<{ limits: MetricLimit[] }>(of("metrics/limits", cluster), { every: 300_000 }).data?.limits ?? NO_LIMITS;
-// When a problem ends, the status changes, but its alerts do not.
-export const useAlerts = (cluster: string | null) =>
-  useResource<Alerts>(of("alerts", cluster), { every: 15_000, topics: ["alert", "status"], urgent: true });
+export const useAlerts = (cluster: string | null) => useResource<Alerts>(of("alerts", cluster), STATE);
 export const useAlertStory = (id: string | null) =>
   useResource<AlertStory>(id === null ? null : `/api/v1/alerts/${encodeURIComponent(id)}`, {
     every: 15_000,
-    topics: ["alert"],
+    topics: ["alert", "status"],
   });
 /** Channels serve all clusters, so a role for some of them may not read these. */
-export const useChannels = () => useResource<Channels>("/api/v1/alerts/channels", { every: 15_000 });
+export const useChannels = (allowed = true) =>
+  useResource<Channels>(allowed ? "/api/v1/alerts/channels" : null, { every: 15_000, topics: [] });
 
 /** A repair that runs is followed step by step. */
 export function useRepairs(): Resource<Repairs> {
-  const answer = useResource<Repairs>(REPAIRS, { every: 30_000, topics: ["alert", "event"] });
+  const answer = useResource<Repairs>(REPAIRS, { every: 15_000, topics: ["alert", "event", "status"] });
   const isRunning = answer.data?.repairs.some((repair) => repair.state === "running") ?? false;
   useRefresh(isRunning ? REPAIRS : null, 3000);
   return answer;

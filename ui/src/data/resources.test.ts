@@ -173,6 +173,24 @@ test("a change on the server is fetched soon, also while a request is on its way
   expect(requests).toHaveLength(2);
 });
 
+test.each([
+  [800, 850],
+  [9000, 2100],
+])("pages that belong together change at once, if one takes %i ms, after %i ms", async (slow, shown) => {
+  const paths = ["/status", "/alerts"];
+  const versions = () => paths.map((path) => resources.get(path).data);
+  answer = () => json(1);
+  for (const path of paths) resources.subscribe(path, { topics: ["status"], together: true }, () => {});
+  await wait(1000);
+  answer = () =>
+    requests.at(-1) === "/status" ? json(2) : new Promise((resolve) => setTimeout(() => resolve(json(2)), slow));
+  resources.touch(null, null);
+  await wait(700);
+  expect(versions()).toEqual([1, 1]);
+  await wait(shown - 700);
+  expect(versions()).toEqual([2, slow < shown ? 2 : 1]);
+});
+
 test("a change of one cluster fetches no page of another one", async () => {
   const paths = ["/api/v1/clusters", "/api/v1/alerts?cluster=prod-eu", "/api/v1/alerts?cluster=ledger"];
   for (const path of paths) resources.subscribe(path, { every: 60_000, topics: ["alert"] }, () => {});

@@ -7,12 +7,17 @@ export type Topic = "status" | "alert" | "event";
 export interface Options {
   /** Milliseconds between two requests; 0: only once, and when its topic changes. */
   every?: number;
-  /** The page is requested again after such a message of the event stream, and more often while there is no stream. */
+  /**
+   * The page is requested again after such a message of the event stream or a `refresh`, and more often while there is
+   * no stream.
+   */
   topics?: readonly Topic[];
   /** The screen is out of date if this page is. */
   vital?: boolean;
   /** The headline needs it, so it does not wait for others. */
   urgent?: boolean;
+  /** After a change, the answers of all such pages are shown at once, so that they cannot contradict each other. */
+  together?: boolean;
   /** The public part of the page is enough. */
   isPublic?: boolean;
   /** For an answer that may take several requests. */
@@ -49,6 +54,10 @@ interface Entry {
   loading: boolean;
   /** Something changed while the page was loading. */
   again: boolean;
+  /** A change has made the answer on the screen outdated. */
+  outdated: boolean;
+  /** The newest answer, while it waits for those of other pages. */
+  held: Resource<unknown> | undefined;
 }
 
 const RETRIES = [1000, 2000, 4000, 10_000];
@@ -56,6 +65,8 @@ const HIDDEN_INTERVAL = 15_000;
 const INTERVAL_WITHOUT_STREAM = 4000;
 const MIN_INTERVAL = 300;
 const KEPT = 10_000;
+// One slow page must not hold back bad news for longer.
+const MAX_HELD = 2000;
 /**
  * Without a good answer for so long, or if it takes so long, the screen is out of date: a vital page is requested every
  * 3 s, and the first slow answer may take as long again.
@@ -103,6 +114,7 @@ export class Resources {
   private took = 0;
   private answered = false;
   private streamed = false;
+  private holding: ReturnType<typeof setTimeout> | undefined;
   /** Called once, when the first vital page is on the screen. */
   onFirstAnswer = (): void => {};
 
@@ -129,12 +141,14 @@ export class Resources {
     };
   }
 
-  /** Requests the pages of a topic again, soon after a change of this cluster. */
-  touch(topic: Topic, cluster: string): void {
+  /** Requests the pages of a topic again, soon after a change of this cluster. Null: of any topic, or any cluster. */
+  touch(topic: Topic | null, cluster: string | null): void {
     for (const entry of this.entries.values()) {
-      const isAbout = entry.cluster === null || entry.cluster === cluster;
-      if (isAbout && entry.options.topics?.includes(topic))
-        this.schedule(entry, entry.sent + MIN_INTERVAL - this.now());
+      const { topics } = entry.options;
+      const isAbout = entry.cluster === null || cluster === null || entry.cluster === cluster;
+      if (!isAbout || !topics || (topic !== null && !topics.includes(topic))) continue;
+      entry.outdated = true;
+      this.schedule(entry, entry.sent + MIN_INTERVAL - this.now());
     }
   }
 
@@ -211,6 +225,8 @@ export class Resources {
       due: 0,
       loading: false,
       again: false,
+      outdated: false,
+      held: undefined,
     };
     this.entries.set(path, entry);
     return entry;
@@ -221,6 +237,7 @@ export class Resources {
     entry.shown = this.now();
     if (entry.good !== undefined && this.now() - entry.good > KEPT) {
       entry.resource = NOTHING;
+      entry.held = undefined;
       entry.etag = null;
     }
     this.schedule(entry, 0);
@@ -249,6 +266,7 @@ export class Resources {
     const { vital, urgent = vital } = entry.options;
     if (!urgent) await this.turn();
     entry.sent = this.now();
+    entry.outdated = false;
     try {
       const request = entry.options.send ?? send;
       const response = await request(entry.path, entry.etag ? { headers: { "If-None-Match": entry.etag } } : {});
@@ -258,8 +276,10 @@ export class Resources {
       if (response.status !== 304) {
         const data = await read<unknown>(response);
         entry.etag = response.headers.get("etag");
-        this.set(entry, { data: reuse(entry.resource.data, data), problem: undefined });
-      } else if (entry.resource.problem) {
+        const resource = { data: reuse(entry.resource.data, data), problem: undefined };
+        if (entry.options.together && entry.resource.data !== undefined) entry.held = resource;
+        else this.set(entry, resource);
+      } else if (entry.resource.problem && !entry.held) {
         this.set(entry, { data: entry.resource.data, problem: undefined });
       }
       entry.good = entry.sent;
@@ -274,6 +294,7 @@ export class Resources {
       entry.failures = 0;
     } catch (error) {
       entry.failures += 1;
+      if (entry.held) this.showHeld();
       const data = isTemporary(error) || needsLogin(error) ? entry.resource.data : undefined;
       if (error instanceof Problem) {
         this.refused(error.status);
@@ -286,6 +307,24 @@ export class Resources {
     if (!urgent) this.passTurn();
     entry.loading = false;
     if (entry.listeners.size > 0) this.scheduleNext(entry);
+    if (entry.options.together) this.showWhenComplete();
+  }
+
+  private showWhenComplete(): void {
+    const isAwaited = ({ options, listeners, loading, outdated, failures }: Entry) =>
+      options.together && listeners.size > 0 && failures === 0 && (loading || outdated);
+    if ([...this.entries.values()].some(isAwaited)) this.holding ??= setTimeout(() => this.showHeld(), MAX_HELD);
+    else this.showHeld();
+  }
+
+  private showHeld(): void {
+    clearTimeout(this.holding);
+    this.holding = undefined;
+    for (const entry of this.entries.values()) {
+      const { held } = entry;
+      entry.held = undefined;
+      if (held) this.set(entry, held);
+    }
   }
 
   /** The monitor is back, so the other pages need not wait for their backoff. */

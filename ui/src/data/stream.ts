@@ -1,7 +1,7 @@
 // The event stream: it reports changes at once, and lists the alerts of all clusters. A tab without one polls.
 import { useSyncExternalStore } from "react";
 import { serverClock } from "./clock";
-import { updateClusters } from "./cluster";
+import { followRows, noteRow, updateClusters } from "./cluster";
 import { resources } from "./page";
 import { LATE, type Resource } from "./resources";
 import { onMonitor } from "./root";
@@ -113,9 +113,11 @@ function open(): void {
   stream.addEventListener("status", (message) => {
     const row = JSON.parse(message.data);
     showRow(row);
+    noteRow(row);
     resources.touch("status", row.name);
   });
   stream.addEventListener("event", (message) => resources.touch("event", JSON.parse(message.data).cluster));
+  stream.addEventListener("refresh", (message) => resources.touch(null, JSON.parse(message.data).cluster));
   stream.addEventListener("alert", (message) => {
     const change = JSON.parse(message.data);
     if (!book.add(change)) return;
@@ -123,7 +125,10 @@ function open(): void {
     notifySoon();
   });
   stream.addEventListener("ready", (message) => {
-    book.ready(JSON.parse(message.data).resumed);
+    const { resumed } = JSON.parse(message.data);
+    book.ready(resumed);
+    // The stream has not reported what happened before it began.
+    if (!resumed) resources.touch(null, null);
     resources.setStreamed(true);
     clearTimeout(failing);
     failing = undefined;
@@ -212,7 +217,9 @@ export function followChanges(): () => void {
   document.addEventListener("visibilitychange", followVisibility);
   addEventListener("focus", claim);
   followVisibility();
+  const stopFollowingRows = followRows();
   return () => {
+    stopFollowingRows();
     document.removeEventListener("visibilitychange", followVisibility);
     removeEventListener("focus", claim);
     turn.want(false);

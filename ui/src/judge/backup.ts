@@ -54,8 +54,9 @@ export function restoreTitle({ rpo_seconds: lost, rto_seconds: takes, backups }:
   const isVerified = newest?.verification.state === "restored";
   const rest =
     takes === null ? "Restore time was not measured." : `A test restore of one member took ${duration(takes)}.`;
+  const loss = lost < 1 ? "less than 1 s" : `the last ${age(lost)}`;
   return [
-    `A restore would lose ${lost < 1 ? "less than 1 s" : `the last ${age(lost)}`} of writes.`,
+    lost === 0 ? "A restore would not lose any writes." : `A restore would lose ${loss} of writes.`,
     isVerified ? rest : `${rest} The newest backup is not verified.`,
   ];
 }

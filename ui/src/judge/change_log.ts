@@ -1,6 +1,6 @@
 // What the change log covers, and the commands that go back to a time in it.
 import type { Range } from "../charts/scale";
-import type { ChangeLog } from "../data/types";
+import type { BackupRecord, ChangeLog } from "../data/types";
 import { quoted } from "../text/shell";
 import { moment, parse, secondsSince } from "../text/time";
 import type { Tone } from "./member";
@@ -97,6 +97,10 @@ export function withValues(command: string, key: string, time: number): string {
     name ? ` ${flag}=${at} ${key ? word : name}` : ` ${flag}=${at}`,
   );
 }
+
+/** The command that restores a cluster to a time, changed to restore one backup without the changes after it. */
+export const withBackup = (command: string, { name, taken_at: at }: Pick<BackupRecord, "name" | "taken_at">): string =>
+  withValues(command, "", parse(at) ?? Number.NaN).replace(/ --at=\S+/, () => ` ${quoted(name)}`);
 
 /** The age of the oldest covered time in seconds. `reach_seconds` ends at the last stored change. */
 export function reachOf({ covered, reach_seconds: reach }: ChangeLog, now: number): number | null {

@@ -41,6 +41,16 @@ test.each<[string, Event[], Alert[] | undefined, string]>([
   expect(rowsOf(events, alerts).at(-1)).toMatchObject({ text, isPast, tone: isPast ? "info" : "crit" });
 });
 
+test("a late delivery and the first failure before it have rows of their own", () => {
+  const attempt = (minute: number, outcome: string) =>
+    event(minute, `notification_${outcome}`, "webhook", { alert_ids: ["a"] });
+  const rowsAt = (events: Event[]) => rowsOf(events, []).map(({ at }) => at);
+  const late = [attempt(23, "delivered"), attempt(22, "retry"), attempt(21, "retry"), fired(20)];
+  expect(rowsAt(late)).toEqual([23, 21, 20].map(time));
+  expect(rowsOf(late)).toHaveLength(4);
+  expect(rowsAt([attempt(20, "delivered"), fired(20)])).toEqual([time(20)]);
+});
+
 test("a benchmark is marked at its start", () => {
   const [mark] = marksOf([event(21, "benchmark_ended", "write", { started_at: time(20) })]);
   expect(mark?.at).toBe(Date.parse(time(20)));

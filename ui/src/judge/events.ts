@@ -1,6 +1,6 @@
 // Which events matter on which screen, and how they are printed.
 import type { Alert, Event } from "../data/types";
-import { clock, parse } from "../text/time";
+import { parse } from "../text/time";
 import { wordsOf } from "./headline";
 import type { Tone } from "./member";
 
@@ -33,6 +33,9 @@ export const NOTABLE = [
   "clock_stepped",
   "monitoring_resumed",
 ].join(",");
+
+/** In a list without a limit: a channel that fails has an event for each attempt. */
+export const IMPORTANT = `${NOTABLE},notification_retry,notification_rejected`;
 
 export interface Row {
   key: string;
@@ -95,7 +98,25 @@ function pastText(event: Event, events: readonly Event[], ended: readonly Alert[
   return state && events.some((other) => state.isEnd(other, event) && isLater(other)) ? state.past(event) : undefined;
 }
 
-const NOTIFIED_WITHIN = 120_000;
+/** The logged text of a notification does not name its channel. */
+function textOf({ type, subject, text }: Event): string {
+  if (type === "notification_delivered") return `Sent to ${subject}: ${text}`;
+  return type.startsWith("notification_") ? `Could not notify ${subject}: ${text}` : text;
+}
+
+/** Without the retries of a channel whose last attempt has failed too. Both lists have the oldest event first. */
+function withoutRetries(events: readonly Event[]): Event[] {
+  const failing = new Set<string>();
+  return events.filter(({ type, subject, cluster }) => {
+    const channel = `${subject} ${cluster}`;
+    if (type === "notification_delivered") failing.delete(channel);
+    if (type !== "notification_retry") return true;
+    return !failing.has(channel) && failing.add(channel);
+  });
+}
+
+// A later delivery has its own row, since it has its own time.
+const NOTIFIED_WITHIN = 5000;
 
 /**
  * The rows of a list, the newest first: an alert and its notifications are one row. With `ended`, the alerts whose
@@ -105,7 +126,8 @@ export function rowsOf(events: readonly Event[], ended?: readonly Alert[]): Row[
   const channels = new Map<Event, Set<string>>();
   const rows: Event[] = [];
   // From the oldest on, so that a notification follows its alert.
-  for (const event of [...events].reverse()) {
+  const logged = [...events].reverse();
+  for (const event of ended ? withoutRetries(logged) : logged) {
     if (event.type !== "notification_delivered") {
       rows.push(event);
       continue;
@@ -128,7 +150,7 @@ export function rowsOf(events: readonly Event[], ended?: readonly Alert[]): Row[
     const number = keys.get(key) ?? 0;
     keys.set(key, number + 1);
     const past = ended && pastText(event, events, ended);
-    const text = past ?? event.text;
+    const text = past ?? textOf(event);
     return {
       // Not the index: a new event must not change the keys of all others.
       key: `${key} ${number}`,
@@ -151,11 +173,11 @@ export interface Mark {
 }
 
 const LABELS: Record<string, (event: Event) => string> = {
-  member_down: (event) => `${event.member ?? event.subject} unreachable, ${clock(parse(event.at) ?? 0)}`,
+  member_down: (event) => `${event.member ?? event.subject} unreachable`,
   member_restarted: (event) => `${event.member ?? event.subject} restarted`,
   member_added: (event) => `${event.member ?? event.subject} added`,
   member_removed: (event) => `${event.member ?? event.subject} removed`,
-  leader_changed: () => "leader changed",
+  leader_changed: () => "new leader",
   leader_lost: () => "no leader",
   defrag_ended: (event) => `${event.member ?? event.subject} defragmented`,
   benchmark_ended: () => "benchmark",

@@ -1,5 +1,6 @@
 // The groups of the list of incidents.
 import type { Incident } from "../data/types";
+import { hasBlindSpot } from "../text/incident";
 import { parse } from "../text/time";
 
 export interface Month {
@@ -8,6 +9,8 @@ export interface Month {
   incidents: Incident[];
   /** Seconds without writes. */
   unavailable: number;
+  /** Some of that time was not measured. */
+  isMinimum: boolean;
 }
 
 /** Incidents that have ended, by the month of their end. */
@@ -15,9 +18,11 @@ export function monthsOf(ended: readonly Incident[], nameOf: (time: number) => s
   const months = new Map<string, Month>();
   for (const incident of ended) {
     const at = parse(incident.ended_at) ?? 0;
-    const month = months.get(nameOf(at)) ?? { at, incidents: [], unavailable: 0 };
+    const month = months.get(nameOf(at)) ?? { at, incidents: [], unavailable: 0, isMinimum: false };
     month.incidents.push(incident);
-    month.unavailable += incident.unavailable_seconds ?? 0;
+    const { unavailable_seconds: seconds } = incident;
+    month.unavailable += seconds ?? 0;
+    month.isMinimum ||= seconds === null || (seconds > 0 && hasBlindSpot(incident));
     months.set(nameOf(at), month);
   }
   return [...months.values()];

@@ -1,5 +1,6 @@
 // The words for the state that the monitor has decided for a member.
-import type { Member } from "../data/types";
+import type { Member, Members } from "../data/types";
+import { secondsSince } from "../text/time";
 import { age, UNKNOWN } from "../text/units";
 import { wordsOf } from "./headline";
 
@@ -87,6 +88,18 @@ export function stateText({ display: { state, since_seconds: seconds, headline }
   // The age is that of the alert's problem.
   if (headline) return words;
   return LASTING[state] && seconds !== null ? `${LASTING[state]} for ${age(seconds)}` : withAge(words, seconds);
+}
+
+// Seconds: the members are requested more often. Beyond that, it is unknown whether their states have lasted.
+const LONGEST_ASSUMED = 20;
+
+/** The members with the ages of their states at `now`, and not at the time of the answer. */
+export function membersAt({ members, timestamp }: Pick<Members, "members" | "timestamp">, now: number): Member[] {
+  const passed = Math.min(secondsSince(timestamp, now) ?? 0, LONGEST_ASSUMED);
+  return members.map((member) => {
+    const { since_seconds: seconds } = member.display;
+    return seconds === null ? member : { ...member, display: { ...member.display, since_seconds: seconds + passed } };
+  });
 }
 
 /** While the page cannot load the alerts, its data may be stale, so no member looks healthy. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Repair, RepairStep } from "../data/types";
-import { decisionOf, repairsTitle, stepsOf } from "./repair";
+import { decisionOf, pauseTexts, repairsTitle, stepsOf } from "./repair";
 import { memberOf, statusOf } from "./testing";
 
 const stepOf = (text: string, changes: Partial<RepairStep> = {}): RepairStep => ({
@@ -53,6 +53,23 @@ test.each([
   [{ approved_by: "ann", started_at: "2026-12-08T02:00:00Z", rejected_by: "bob" }, "Approved by ann. Stopped by bob."],
 ])("%j is shown as %s", (changes, text) => {
   expect(decisionOf({ ...repairOf("rejected"), ...changes } as Repair)).toBe(text);
+});
+
+test.each([
+  [{ isFull: true, isWaiting: true }, "The database is full, and its repair is on hold."],
+  [{ isFull: true }, "The database is full, and no repair is planned."],
+  [{ isWaiting: true, hasPause: true }, "A repair is needed, but it is on hold."],
+  [{ hasPause: true }, "No repairs are pending."],
+])("the title after a success, with %j", (situation, title) => {
+  expect(repairsTitle("approve", [{ state: "done" }], situation)).toBe(title);
+});
+
+test("the reason of a pause is not followed by a kind of repair that it seems to name", () => {
+  const pause = { until: "2026-12-08T15:00:00Z", reason: "an operator rejected the last repair" };
+  const pauses = (["defragment", "compact"] as const).map((kind) => ({ ...pause, kind }));
+  expect(pauseTexts(pauses, Date.parse(pause.until), false).join()).toMatch(
+    /^An operator rejected the last repair\. Defragmentation and compaction are paused until \d\d:\d\d\.$/,
+  );
 });
 
 test.each([

@@ -1,5 +1,6 @@
 // The steps of a repair, and how many members are up during each.
 import type { ClusterRepairs, ClusterStatus, Member, Repair, RepairStep } from "../data/types";
+import { sentence } from "../text/sentence";
 import { parse, since } from "../text/time";
 import { duration, list } from "../text/units";
 import type { Tone } from "./member";
@@ -33,28 +34,50 @@ const TONES: Record<Repair["state"], Tone> = {
 };
 export const toneOfRepair = ({ state }: Repair): Tone => TONES[state];
 
+/** After a success, a pause only keeps the same repair from running again. `repairs`: the newest first. */
+export const isCoolDown = (repairs: readonly Pick<Repair, "state">[]) => repairs[0]?.state === "done";
+
+/** A repair is needed, and only a pause keeps it from starting. */
+export const waitsForPause = ({ pauses = [], waiting_for: wait }: ClusterRepairs) =>
+  pauses.some(({ reason }) => wait?.includes(reason));
+
+interface Situation {
+  hasPause?: boolean;
+  /** A repair is needed, but cannot start. */
+  isWaiting?: boolean;
+  isFull?: boolean;
+}
+
 /** What is going on, and not how repairs are configured. `repairs`: those of one cluster, the newest first. */
 export function repairsTitle(
   mode: ClusterRepairs["mode"],
   repairs: readonly Pick<Repair, "state">[],
-  hasPause = false,
+  { hasPause, isWaiting, isFull }: Situation = {},
 ): string {
   const has = (state: Repair["state"]) => repairs.some((repair) => repair.state === state);
   if (mode === "off" && !has("running")) return "Repairs are off.";
   // An open repair has its own heading, which gives its state.
   if (has("running") || has("proposed")) return "Repairs";
-  // After a success, the pause only keeps the same repair from running again.
-  return hasPause && repairs[0]?.state !== "done" ? "Repairs are paused." : "No repairs are pending.";
+  if (isFull) return `The database is full, and ${isWaiting ? "its repair is on hold" : "no repair is planned"}.`;
+  if (hasPause && !isCoolDown(repairs)) return "Repairs are paused.";
+  return isWaiting ? "A repair is needed, but it is on hold." : "No repairs are pending.";
 }
 
-/** One sentence for the pauses that have the same end and reason. */
-export function pauseTexts(pauses: ClusterRepairs["pauses"], now: number): string[] {
-  const kinds = new Map<string, string[]>();
-  for (const pause of pauses) {
-    const when = `until ${since(Date.parse(pause.until), now)}, because ${pause.reason}`;
-    kinds.set(when, [...(kinds.get(when) ?? []), titleOf(pause).toLowerCase()]);
-  }
-  return [...kinds].map(([when, names]) => `Paused ${when}: ${list(names)}.`);
+/** A sentence for each reason, and one for the kinds of repair that are paused for it until the same time. */
+export function pauseTexts(pauses: ClusterRepairs["pauses"], now: number, isRoutine: boolean): string[] {
+  const textOf = (reason: string) => {
+    const kinds = new Map<string, string[]>();
+    for (const pause of pauses.filter((each) => each.reason === reason)) {
+      const until = since(Date.parse(pause.until), now);
+      kinds.set(until, [...(kinds.get(until) ?? []), titleOf(pause).toLowerCase()]);
+    }
+    const ends = [...kinds].map(([until, names]) => {
+      const verb = isRoutine ? "will not run again before" : `${names.length === 1 ? "is" : "are"} paused until`;
+      return `${list(names)} ${verb} ${until}`;
+    });
+    return [reason, ...ends].map(sentence).join(" ");
+  };
+  return [...new Set(pauses.map(({ reason }) => reason))].map(textOf);
 }
 
 /** Who approved, requested, rejected or stopped it, and why. */

@@ -1,10 +1,11 @@
 // Backups of a cluster: what a restore would lose, how long it takes, and which backups were tried.
 import { useState } from "react";
-import { setParameters, useView } from "../address";
+import { setParameters, useView, withParameters } from "../address";
 import { Block, Unreadable } from "../components/block";
 import { Command } from "../components/command";
 import { EventList } from "../components/event_list";
 import { Figures } from "../components/figures";
+import { Link } from "../components/link";
 import { Moment } from "../components/moment";
 import { Prose } from "../components/prose";
 import { Question } from "../components/question";
@@ -32,6 +33,13 @@ function Row({ backup, now }: { backup: BackupRecord; now: number }) {
     <tr>
       <td>
         <Moment at={backup.taken_at} now={now} />
+        {TONES[verification.state] !== "crit" && (
+          <div>
+            <Link href={withParameters({ restore: backup.name })} data-row>
+              Restore<span className="hidden"> {backup.name}</span>
+            </Link>
+          </div>
+        )}
       </td>
       <td className="wrap">
         <Sign tone={TONES[verification.state]} />
@@ -223,7 +231,8 @@ function DeletionEvents({ cluster, now }: { cluster: string; now: number }) {
 export function BackupsScreen({ cluster }: { cluster: string }) {
   const now = useNow(MINUTE);
   const answer = useResource<Backups>(query(PATH, { cluster }), { every: 10_000, topics: ["event"] });
-  const isRestoring = useView().parameters.has("restore");
+  const restored = useView().parameters.get("restore");
+  const isRestoring = restored !== null;
   const { known, may } = useRights();
   const RecentDeletions = may("keys", cluster) ? DeletionList : DeletionEvents;
   usePageTitle(`Backups · ${cluster}`);
@@ -262,9 +271,9 @@ export function BackupsScreen({ cluster }: { cluster: string }) {
                 <BackUpNow page={page} />
               </div>
             </div>
-            {isRestoring && page.restore_command && <Restore page={page} />}
-            {page.backups.length > 0 && <BackupTable backups={page.backups} now={now} />}
+            {isRestoring && page.restore_command && <Restore key={restored} page={page} name={restored} />}
             {known && <RecentDeletions cluster={cluster} now={now} />}
+            {page.backups.length > 0 && <BackupTable backups={page.backups} now={now} />}
             {page.location && <ChangeLogSection log={page.changes} />}
           </>
         );

@@ -15,10 +15,10 @@ import { usePageTitle } from "../components/title";
 import { useEndedAlerts } from "../data/alerts";
 import { MINUTE, useNow } from "../data/page";
 import type { Event } from "../data/types";
-import { NOTABLE, rowsOf } from "../judge/events";
+import { IMPORTANT, rowsOf } from "../judge/events";
 
 const KINDS = [
-  { value: "notable", text: "Important", types: NOTABLE },
+  { value: "notable", text: "Important", types: IMPORTANT },
   {
     value: "members",
     text: "Members",

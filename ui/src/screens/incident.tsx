@@ -3,7 +3,7 @@ import { useMemo, useState } from "react";
 import { address } from "../address";
 import type { Range } from "../charts/scale";
 import { Block, Loading, TryAgain } from "../components/block";
-import { HeadlineSection } from "../components/headline";
+import { HeadlineSection, usePresent } from "../components/headline";
 import { Link } from "../components/link";
 import { NextStep } from "../components/next_step";
 import { OutageNote } from "../components/outage_note";
@@ -97,7 +97,8 @@ function Incident({ story }: { story: IncidentStory }) {
   const isOver = firing.length > 0 && firing.every(({ id }) => listed.find((each) => each.id === id)?.problem_ended_at);
   const [silencing, setSilencing] = useState(false);
   const marks = useMemo(() => turningMarks(story.facts), [story]);
-  usePageTitle(firstLine(story, now));
+  const present = usePresent(story.headline);
+  usePageTitle(firstLine(hasEnded ? story : { ...story, headline: present }, now));
   return (
     <div className={hasEnded ? "incident ended" : "incident"}>
       <p className="on-paper print-line">

@@ -142,11 +142,15 @@ function Table({ incidents, isSearch }: { incidents: readonly Incident[]; isSear
       {openGroupsOf(order.shown).map(([title, rows]) => (
         <Group key={title} title={title} incidents={rows} now={now} />
       ))}
-      {months.map(({ at, incidents: ended, unavailable }) => (
+      {months.map(({ at, incidents: ended, unavailable, isMinimum }) => (
         <Group
           key={month(at)}
           title={`Ended in ${month(at)}`}
-          note={unavailable > 0 ? `applications could not write for ${exact(unavailable)}` : undefined}
+          note={
+            unavailable > 0
+              ? `applications could not write for ${isMinimum ? "at least " : ""}${exact(unavailable)}`
+              : undefined
+          }
           incidents={ended}
           now={now}
         />

@@ -23,15 +23,15 @@ import { Sign } from "../components/sign";
 import { usePageTitle } from "../components/title";
 import { useAlerts, useCurrentMetrics, useEvents, useMembers, usePeers, useStatus } from "../data/cluster";
 import { HOUR, useFittedWindow, useHistory, type Window } from "../data/history";
-import { useNow } from "../data/page";
+import { useConnection, useNow } from "../data/page";
 import type { CurrentMetrics, Member, Members, Peers } from "../data/types";
 import { currentOf, databaseOf } from "../judge/current";
 import { MARKED, type Mark, marksOf } from "../judge/events";
 import { probeQuantileOf } from "../judge/latency";
 import { exceededBy, type Threshold } from "../judge/limits";
-import { byName, memberState, nameOf, predicateOf, stateText } from "../judge/member";
+import { byName, isDown, memberState, membersAt, nameOf, predicateOf, stateText } from "../judge/member";
 import { sentence } from "../text/sentence";
-import { date, secondsSince, since } from "../text/time";
+import { date, parse, secondsSince, since } from "../text/time";
 import { age, count, digits, integer, percent, size, UNKNOWN } from "../text/units";
 import { type Windows, windowText } from "../text/window";
 
@@ -86,7 +86,9 @@ function Details({
   const unused = database.size !== null && database.used !== null ? database.size - database.used : null;
   const growth = values.db_growth_bytes_per_second;
   const slow = values.slow_watchers === 0 ? "none slow" : `${integer(values.slow_watchers)} slow`;
-  const connection = `${member.link.state}${member.link.since ? ` since ${since(Date.parse(member.link.since), now)}` : ""}`;
+  // A connection is "down" since the monitor's last start or attempt, which is not when the member went down.
+  const connected = member.link.state === "up" ? parse(member.link.since) : undefined;
+  const connection = `${member.link.state}${connected === undefined ? "" : ` since ${since(connected, now)}`}`;
   const scrape = member.metrics_ok
     ? `${size(values.scrape_size_bytes)}, ${age(member.metrics_age_seconds)} ago`
     : (member.metrics_error ?? UNKNOWN);
@@ -272,8 +274,9 @@ function Content({ members, id }: { members: Members; id: string }) {
   const peers = usePeers(cluster).data;
   const status = useStatus(cluster).data;
   const answer = useAlerts(cluster);
-  const alerts = answer.problem ? undefined : answer.data?.alerts;
-  const member = members.members.find((each) => each.id_hex === id || each.name === id);
+  const { live } = useConnection();
+  const alerts = answer.problem || !live ? undefined : answer.data?.alerts;
+  const member = membersAt(members, now).find((each) => each.id_hex === id || each.name === id);
   usePageTitle(`${member?.name ?? id} · ${cluster}`);
   if (!member) return <p className="section">Member {id} not found in this cluster.</p>;
   const measured = metrics?.members.find((each) => each.id_hex === member.id_hex);
@@ -289,6 +292,7 @@ function Content({ members, id }: { members: Members; id: string }) {
   );
   // The heading names the finding, so the line below it does not repeat its alert.
   const condition = finding ? stateText(member) : state.text;
+  const isSaid = isDown(member) && finding?.check === "MemberUnreachable";
   const role =
     member.role === "leader"
       ? "is the leader"
@@ -305,7 +309,8 @@ function Content({ members, id }: { members: Members; id: string }) {
             <Sign tone={state.tone} />
             {nameOf(member)}{" "}
             <span>
-              {`${predicateOf(member) ?? role}.`} <Prose text={sentence(finding?.summary)} />
+              {live ? `${predicateOf(member) ?? role}.` : "is in an unknown state."}{" "}
+              {live && !isSaid && <Prose text={sentence(finding?.summary)} />}
             </span>
           </h1>
           <p>

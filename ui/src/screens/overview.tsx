@@ -1,5 +1,5 @@
 // One cluster: what its state means for applications, and what to do.
-import { useMemo } from "react";
+import { useEffect, useMemo, useState } from "react";
 import { address, incidentAddress, useView } from "../address";
 import { AcknowledgeAll, peopleText } from "../components/acknowledge";
 import { ActiveSilences } from "../components/active_silences";
@@ -7,7 +7,7 @@ import { Block, TryAgain } from "../components/block";
 import { useColumns } from "../components/columns";
 import { EventList } from "../components/event_list";
 import { Facts } from "../components/facts";
-import { HeadlineSection, NoHeadline } from "../components/headline";
+import { HeadlineSection, NoHeadline, usePresent } from "../components/headline";
 import { InfoAlerts } from "../components/info_alerts";
 import { Link } from "../components/link";
 import { MemberTable, NoMembers } from "../components/member_table";
@@ -30,9 +30,9 @@ import {
 import { useConnection, useNow } from "../data/page";
 import type { Resource } from "../data/resources";
 import { useSilenced } from "../data/silences";
-import type { ClusterStatus, Member, Peers } from "../data/types";
+import type { Alert, ClusterStatus, ClusterSummary, Member, Peers } from "../data/types";
 import { NOTABLE } from "../judge/events";
-import { headlineOf, outOfDate, pageTitle } from "../judge/headline";
+import { headlineOf, pageTitle } from "../judge/headline";
 import { isStillPending, notNotifiedOf, seriousOf } from "../judge/severity";
 import { sentence } from "../text/sentence";
 import { parse, since } from "../text/time";
@@ -104,10 +104,38 @@ const endedText = ({ ended }: ClusterStatus, now: number) =>
 // Who was notified of other alerts says nothing about the problem in the headline.
 const STILL_PENDING = "The alert for this problem is still pending.";
 
+/** Who works on the problem, or else why nobody does. A silence explains by itself that nobody was notified. */
+function handlingText(alerts: readonly Alert[], silenced: string | undefined): string {
+  const serious = seriousOf(alerts);
+  const isTaken = serious.length > 0 && serious.every((alert) => alert.acknowledgement);
+  if (silenced && !isTaken) return sentence(silenced);
+  const nobody = notNotifiedOf(alerts.filter((alert) => !alert.acknowledgement));
+  const hasPeople = isTaken || serious.some((alert) => alert.notified?.length);
+  return [(hasPeople || !nobody) && peopleText(serious), nobody].filter(Boolean).join(" ");
+}
+
+const STATUS_IS_LATE = 3000;
+
+/** The cluster's row in the heartbeat, if the status has not followed it in time. Until then, both would be mixed. */
+function useRowAhead(status: ClusterStatus): ClusterSummary | undefined {
+  const row = useClusters().data?.clusters.find((each) => each.name === status.cluster);
+  const isAhead =
+    row !== undefined &&
+    row.headline.text !== status.headline.text &&
+    (parse(row.timestamp) ?? 0) > (parse(status.timestamp) ?? 0);
+  const [isLate, setLate] = useState(false);
+  useEffect(() => {
+    if (!isAhead) return setLate(false);
+    const timer = setTimeout(() => setLate(true), STATUS_IS_LATE);
+    return () => clearTimeout(timer);
+  }, [isAhead]);
+  return isAhead && isLate ? row : undefined;
+}
+
 function Content({ status }: { status: ClusterStatus }) {
   const { cluster } = status;
   const now = useNow(10_000);
-  const { live, fault } = useConnection();
+  const { live } = useConnection();
   const answer = useMembers(cluster);
   const members = answer.data?.members ?? NO_MEMBERS;
   const columns = useColumns(members);
@@ -125,19 +153,22 @@ function Content({ status }: { status: ClusterStatus }) {
   const listed = alerts.data?.alerts ?? [];
   const serious = seriousOf(listed);
   const areKnown = alerts.data !== undefined && !alerts.problem;
-  const summary = useClusters().data?.clusters.find((each) => each.name === cluster);
-  const headline = live ? headlineOf(status, summary, alerts, now) : outOfDate(fault);
+  const ahead = useRowAhead(status);
+  const headline = usePresent(headlineOf(status, ahead, alerts, now));
   const cut = status.partition.cut_off;
-  const quorum = quorumOf(status, members.filter((member) => member.voter && cut.includes(member.name)).length);
-  usePageTitle(pageTitle(status, headline, now), quorum, headline.tone);
+  const quorum = quorumOf(
+    ahead ?? status,
+    members.filter((member) => member.voter && cut.includes(member.name)).length,
+  );
+  usePageTitle(pageTitle({ ...status, available: (ahead ?? status).available }, headline, now), quorum, headline.tone);
   const facts = { status, members: answer.data?.members, leader, metrics, now };
   const isSplit = cut.length > 0;
   const isPending = isStillPending(status.next, listed);
   const incident = isPending || serious.length === 0 ? null : status.incident_id;
   const silenced = useSilenced(cluster, status.incident_id ?? undefined);
-  const handling = [incident && sentence(silenced), peopleText(serious)].filter(Boolean).join(" ");
-  const people = isPending && serious.length > 0 ? STILL_PENDING : handling;
-  const note = [people || workText(status, now) || endedText(status, now), notNotifiedOf(listed)];
+  const handling =
+    isPending && serious.length > 0 ? STILL_PENDING : handlingText(listed, incident ? silenced : undefined);
+  const note = (serious.length === 0 && workText(status, now)) || handling || endedText(status, now);
   const links = <Links {...{ peers, members, status }} />;
   return (
     <>
@@ -145,10 +176,10 @@ function Content({ status }: { status: ClusterStatus }) {
         headline={headline}
         at={status.timestamp}
         quorum={quorum}
-        note={areKnown ? note.filter(Boolean).join(" ") : undefined}
+        note={areKnown && !ahead ? note : undefined}
       >
         {alerts.problem && <TryAgain />}
-        <AcknowledgeAll alerts={serious} />
+        <AcknowledgeAll alerts={ahead ? [] : serious} />
         {incident && (
           <Link className="button" href={incidentAddress(incident)} data-key="i">
             Open incident
@@ -174,7 +205,7 @@ function Content({ status }: { status: ClusterStatus }) {
       <Facts {...facts} />
       <section className="section">
         <Block of={answer} name="The members" quiet unknown={(problem) => (problem ? null : <NoMembers />)}>
-          {() => <MemberTable {...{ cluster, members, metrics, now }} alertsAreKnown={areKnown} />}
+          {(data) => <MemberTable {...{ cluster, metrics }} answer={data} alertsAreKnown={areKnown} />}
         </Block>
         <InfoAlerts cluster={cluster} alerts={listed} />
         <ActiveSilences cluster={cluster} />

@@ -2,16 +2,17 @@
 import { Block } from "../components/block";
 import { Moment } from "../components/moment";
 import { MoveLeader } from "../components/move_leader";
+import { OutageNote } from "../components/outage_note";
+import { Pauses } from "../components/pauses";
 import { Prose } from "../components/prose";
 import { isOpen, OpenRepair, RepairSteps } from "../components/repair";
 import { Sign } from "../components/sign";
 import { usePageTitle } from "../components/title";
-import { useRepairs } from "../data/cluster";
+import { useRepairs, useStatus } from "../data/cluster";
 import { MINUTE, useNow } from "../data/page";
 import type { ClusterRepairs, Repair } from "../data/types";
-import { decisionOf, repairsTitle, resultOf, titleOf, toneOfRepair } from "../judge/repair";
+import { decisionOf, isCoolDown, repairsTitle, resultOf, titleOf, toneOfRepair, waitsForPause } from "../judge/repair";
 import { count } from "../text/units";
-import { Pauses } from "./repairs/pauses";
 
 const MODES: Record<ClusterRepairs["mode"], string> = {
   off: "To turn them on, set `remediation.mode: approve` for this cluster in the configuration. Each repair then waits for your approval.",
@@ -33,15 +34,13 @@ function Ended({ repair, now }: { repair: Repair; now: number }) {
       <td>{repair.state}</td>
       <td className="wrap">
         <Prose text={resultOf(repair)} /> {decisionOf(repair)}
-        <p className="muted">
-          Reason at the time: <Prose text={repair.reason} />
-        </p>
-        {repair.steps.length > 0 && (
-          <details>
-            <summary data-row>{count(repair.steps.length, "step")}</summary>
-            <RepairSteps repair={repair} />
-          </details>
-        )}
+        <details>
+          <summary data-row>Reason{repair.steps.length > 0 && ` and ${count(repair.steps.length, "step")}`}</summary>
+          <p className="second">
+            Reason at the time: <Prose text={repair.reason} />
+          </p>
+          <RepairSteps repair={repair} />
+        </details>
       </td>
     </tr>
   );
@@ -49,6 +48,7 @@ function Ended({ repair, now }: { repair: Repair; now: number }) {
 
 export function RepairsScreen({ cluster }: { cluster: string }) {
   const now = useNow(MINUTE);
+  const isFull = useStatus(cluster).data?.verdicts.some(({ check }) => check === "AlarmNospace") ?? false;
   usePageTitle(`Repairs · ${cluster}`);
   return (
     <Block of={useRepairs()}>
@@ -58,30 +58,31 @@ export function RepairsScreen({ cluster }: { cluster: string }) {
         const ended = own.filter((each) => !isOpen(each));
         const mode = plan?.mode ?? "off";
         const hasPause = Boolean(plan?.pauses?.length);
-        const waitsForPause = plan?.pauses?.some(({ reason }) => plan.waiting_for?.includes(reason));
+        const isWaiting = Boolean(plan?.waiting_for);
         return (
           <>
             <div className="title">
               <div>
-                <h1>{repairsTitle(mode, own, hasPause)}</h1>
+                <h1>{repairsTitle(mode, own, { hasPause, isWaiting, isFull })}</h1>
+                {plan?.waiting_for && !waitsForPause(plan) && !own.some(isOpen) && (
+                  <p>
+                    The repair is waiting: <Prose text={plan.waiting_for} />.
+                  </p>
+                )}
                 <p>
                   <Prose text={MODES[mode]} />
                 </p>
                 {plan?.repaired_by && (
                   <p>The monitor {plan.repaired_by} runs this cluster’s repairs. Your decisions are forwarded to it.</p>
                 )}
-                {plan?.waiting_for && !waitsForPause && !own.some(isOpen) && (
-                  <p>
-                    The next repair is on hold: <Prose text={plan.waiting_for} />.
-                  </p>
-                )}
               </div>
               <MoveLeader cluster={cluster} />
             </div>
+            {!own.some(isOpen) && <OutageNote cluster={cluster} />}
             {own.filter(isOpen).map((repair) => (
               <OpenRepair key={repair.id} repair={repair} plan={plan} />
             ))}
-            {plan && hasPause && <Pauses plan={plan} now={now} />}
+            {plan && hasPause && <Pauses plan={plan} isRoutine={isCoolDown(own) && !isWaiting} />}
             {ended.length === 0 && <p className="section">No past repairs.</p>}
             {ended.length > 0 && (
               <table className="section top repairs">

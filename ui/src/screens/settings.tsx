@@ -8,14 +8,15 @@ import { Monitors } from "../components/monitors";
 import { setShortcutsOff, shortcutsAreOff } from "../components/shortcuts";
 import { Sign, toneOf } from "../components/sign";
 import { usePageTitle } from "../components/title";
-import { THIS_MONITOR, useConfiguration, useMe } from "../data/cluster";
+import { THIS_MONITOR, useAlerts, useChannels, useConfiguration, useMe } from "../data/cluster";
 import { useHistoryStatus } from "../data/history";
 import { loginAddress, useResource } from "../data/page";
 import { useRights } from "../data/rights";
 import { onMonitor } from "../data/root";
 import { setTimesUtc, timesAreUtc } from "../data/settings";
-import { useAllAlerts } from "../data/stream";
 import type { Health, HistoryStatus } from "../data/types";
+import { channelsSummary } from "../judge/channel";
+import type { Tone } from "../judge/member";
 import { permissionsText } from "../text/permissions";
 import { age, count, UNKNOWN } from "../text/units";
 import { Channels } from "./alerts/channels";
@@ -25,12 +26,37 @@ function historyText({ kept, type, in: place }: HistoryStatus): string {
   return type === "memory" ? "in memory" : `stored in ${place}`;
 }
 
-function Monitor() {
-  const health = useResource<Health>("/health", { every: 10_000 });
-  const history = useHistoryStatus();
-  const alerts = (useAllAlerts().data ?? []).filter(
-    ({ cluster, state }) => cluster === THIS_MONITOR && state === "firing",
+/** `problems` is undefined while they are not known. */
+function State({ health, problems }: { health: Health; problems: number | undefined }) {
+  const [tone, text]: [Tone, string] =
+    health.problems.length > 0
+      ? ["warn", health.problems.join(" ")]
+      : problems
+        ? ["warn", count(problems, "problem")]
+        : health.status === "standby"
+          ? ["ok", "standby"]
+          : problems === undefined
+            ? ["unknown", "unknown"]
+            : ["ok", "healthy"];
+  return (
+    <dd>
+      <Sign tone={tone} />
+      {text}
+    </dd>
   );
+}
+
+function Monitor() {
+  const health = useResource<Health>("/health", { every: 10_000, topics: [] });
+  const history = useHistoryStatus();
+  const mayRead = useRights().may("read");
+  const listed = useAlerts(mayRead ? THIS_MONITOR : null).data?.alerts;
+  const channels = useChannels(mayRead).data?.channels;
+  const alerts = listed?.filter(({ state }) => state === "firing") ?? [];
+  const delivery = channelsSummary(channels ?? []);
+  // A channel fails for some time before its alert fires.
+  const isFailing = delivery.fails && !alerts.some(({ rule }) => rule === "ChannelBroken");
+  const problems = listed && channels && alerts.length + (isFailing ? 1 : 0);
   return (
     <section>
       <h2>This monitor</h2>
@@ -39,12 +65,7 @@ function Monitor() {
           <dl className="pairs line">
             <div>
               <dt>State</dt>
-              <dd>
-                <Sign tone={data.problems.length + alerts.length === 0 ? "ok" : "warn"} />
-                {data.problems.join(" ") ||
-                  (alerts.length > 0 && count(alerts.length, "problem")) ||
-                  (data.status === "standby" ? "standby" : "healthy")}
-              </dd>
+              <State health={data} problems={problems} />
             </div>
             <div>
               <dt>Version</dt>
@@ -72,6 +93,11 @@ function Monitor() {
           <Sign tone={toneOf(severity)} /> <Link href={address(null, "alerts", id)}>{summary}</Link>
         </p>
       ))}
+      {isFailing && (
+        <p>
+          <Sign tone="warn" /> {delivery.text}
+        </p>
+      )}
       <HistoryNote />
     </section>
   );

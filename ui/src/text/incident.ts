@@ -25,7 +25,7 @@ export const afterText = (seconds: number): string => (seconds < 1 ? "within 1 s
 
 type BlindSpots = Pick<Incident, "is_start_unobserved" | "is_end_unobserved">;
 
-const hasBlindSpot = (incident: BlindSpots) => incident.is_start_unobserved || incident.is_end_unobserved;
+export const hasBlindSpot = (incident: BlindSpots) => incident.is_start_unobserved || incident.is_end_unobserved;
 
 /** A length of an incident, which is a minimum if the monitor was not running at its start or its end. */
 export const lengthText = (incident: BlindSpots, seconds: number) =>

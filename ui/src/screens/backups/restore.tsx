@@ -4,8 +4,8 @@ import { Command } from "../../components/command";
 import { Sign } from "../../components/sign";
 import { useNow } from "../../data/page";
 import type { Backups } from "../../data/types";
-import { doubtAbout, latestTime, type Period, periodsOf, withValues } from "../../judge/change_log";
-import { fieldText, fieldTime, zone } from "../../text/time";
+import { doubtAbout, latestTime, type Period, periodsOf, withBackup, withValues } from "../../judge/change_log";
+import { fieldText, fieldTime, moment, parse, zone } from "../../text/time";
 
 const EFFECT = "The command only writes the plan. Running that plan stops etcd and replaces all of its data:";
 
@@ -58,24 +58,35 @@ function PointInTime({ commands, periods, now }: Props) {
   );
 }
 
-export function Restore({ page }: { page: Backups }) {
+/** The link of a backup may be far below the commands. */
+const reveal = (section: HTMLElement | null) => section?.scrollIntoView({ block: "nearest" });
+
+/** `name`: of the backup to restore; empty: the latest state. */
+export function Restore({ page, name }: { page: Backups; name: string }) {
   const now = useNow(10_000);
-  const { changes, restore_command: command, point_in_time_commands: commands } = page;
+  const { changes, point_in_time_commands: commands } = page;
+  const chosen = page.backups.find((backup) => backup.name === name);
+  const command = name ? chosen && commands && withBackup(commands.restore, chosen) : page.restore_command;
+  const state = chosen
+    ? `the backup of ${moment(parse(chosen.taken_at) ?? now, now)}`
+    : "the latest state that is stored";
   const periods = useMemo(() => (changes.covered.length > 0 ? periodsOf(changes, now) : []), [changes, now]);
   return (
-    <section className="restore" aria-label="Restore">
+    <section className="restore" aria-label="Restore" ref={reveal}>
       <div className="half">
         <h2>
           Restore <small>run these commands on the monitor’s host</small>
         </h2>
-        <p className="second">Plan a restore of the whole cluster to the latest state that is stored. {EFFECT}</p>
+        <p className="second">
+          {command ? `Plan a restore of the whole cluster to ${state}. ${EFFECT}` : `There is no backup ${name}.`}
+        </p>
         {command && <Command text={command} />}
         {page.backups.some((backup) => backup.encryption) && (
           <p className="second">
             Encrypted backups need your secret key. First run <code>export AGE_KEY_FILE=/path/to/key</code>.
           </p>
         )}
-        {commands && periods.length > 0 && <PointInTime commands={commands} periods={periods} now={now} />}
+        {!name && commands && periods.length > 0 && <PointInTime commands={commands} periods={periods} now={now} />}
       </div>
     </section>
   );

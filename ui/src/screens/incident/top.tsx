@@ -2,7 +2,7 @@
 import { AcknowledgeButton } from "../../components/acknowledge";
 import { CopyLink } from "../../components/copy_link";
 import { CopyText } from "../../components/copy_text";
-import { HeadlineSection } from "../../components/headline";
+import { HeadlineSection, usePresent } from "../../components/headline";
 import { quorumOf } from "../../components/quorum_bar";
 import { ReadOnly } from "../../components/read_only";
 import { useStatus } from "../../data/cluster";
@@ -56,10 +56,12 @@ export function OpenTop({ story, isOver, silencing, onSilence }: OpenProps) {
   const started = parse(story.problem_began_at) ?? now;
   const firstSign = parse(story.began_at) ?? started;
   const firing = isOver ? [] : story.alerts.filter((alert) => alert.state === "firing");
+  const status = useStatus(story.cluster).data;
   return (
     <HeadlineSection
-      headline={isOver ? { ...story.headline, tone: "ok" } : story.headline}
-      quorum={quorumOf(useStatus(story.cluster).data)}
+      headline={usePresent(isOver ? { ...story.headline, tone: "ok" } : story.headline)}
+      at={status?.timestamp ?? null}
+      quorum={quorumOf(status)}
       note={isOver ? undefined : note}
     >
       <div className="buttons">

@@ -1,19 +1,20 @@
 // Planned work that runs or will start: whether the next member may be stopped, and how to do that.
-import { HeadlineSection } from "../../components/headline";
+import { HeadlineSection, usePresent } from "../../components/headline";
 import { NextStep } from "../../components/next_step";
 import { OutageNote } from "../../components/outage_note";
 import { Question } from "../../components/question";
 import { quorumOf } from "../../components/quorum_bar";
 import { ReadOnly } from "../../components/read_only";
 import { usePageTitle } from "../../components/title";
-import { useStatus } from "../../data/cluster";
+import { useMembers, useStatus } from "../../data/cluster";
 import { endMaintenance, moveEnd } from "../../data/maintenance";
 import { MINUTE, useNow } from "../../data/page";
 import { useRights } from "../../data/rights";
 import type { Maintenance } from "../../data/types";
 import { wordsOf } from "../../judge/headline";
+import { nameOf } from "../../judge/member";
 import { parse, since } from "../../text/time";
-import { age, count } from "../../text/units";
+import { age, count, list } from "../../text/units";
 import { StillSent, Suppressed, WorkTable } from "./parts";
 
 const LONGER = 30 * MINUTE;
@@ -43,6 +44,9 @@ function Time({ work, now }: { work: Maintenance; now: number }) {
   const [from, to] = [parse(work.starts_at) ?? now, parse(work.until) ?? now];
   const part = Math.min(1, Math.max(0, (now - from) / Math.max(1, to - from)));
   const id = work.id ?? "";
+  const down = useMembers(work.cluster).data?.members.filter((member) => !member.responds) ?? [];
+  const warning = `${list(down.map(nameOf))} ${down.length === 1 ? "is" : "are"} still down.`;
+  const end = down.length === 0 ? END : { ...END, effect: `${warning} ${END.effect}` };
   return (
     <section className="section">
       <h2>
@@ -56,7 +60,7 @@ function Time({ work, now }: { work: Maintenance; now: number }) {
       {may("alert", work.cluster) && (
         <p className="actions">
           <Question
-            {...(work.state === "planned" ? CANCEL : END)}
+            {...(work.state === "planned" ? CANCEL : end)}
             onConfirm={async () => {
               await endMaintenance(id);
             }}
@@ -81,11 +85,17 @@ export function RunningMaintenance({ work }: { work: Maintenance }) {
   const status = useStatus(work.cluster).data;
   const [first, second] = work.steps;
   // An outage matters more than the progress of the work.
-  const headline = work.state === "running" && status?.headline.tone === "critical" ? status.headline : work.headline;
+  const hasOutage = work.state === "running" && status?.headline.tone === "critical";
+  const headline = usePresent(hasOutage ? status.headline : work.headline);
   usePageTitle(`${wordsOf(headline, now).text} · ${work.cluster}`, quorumOf(status), headline.tone);
   return (
     <>
-      <HeadlineSection headline={headline} quorum={quorumOf(status)} note={noteOf(work, now)} />
+      <HeadlineSection
+        headline={headline}
+        at={status?.timestamp ?? null}
+        quorum={quorumOf(status)}
+        note={noteOf(work, now)}
+      />
       {work.state === "planned" && <OutageNote cluster={work.cluster} />}
       {first && (
         <div className="next">
