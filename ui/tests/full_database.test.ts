@@ -1,4 +1,5 @@
 // A database that is really full: its repair is rejected and resumed, and then it fills again.
+import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { EtcdCluster, Monitor } from "../dev/cluster.mjs";
@@ -16,6 +17,7 @@ beforeAll(async () => {
   monitor = await Monitor.start([cluster], {
     clusters: [{ name: cluster.name, endpoints, remediation: { mode: "approve" } }],
     monitoring: { health_check_interval: "5s", metrics_interval: "1s" },
+    backup: { directory: join(cluster.folder, "backups") },
   });
   url = `${await pageUrl(monitor.url)}/ui/c/prod-eu`;
   browser = await startBrowser();
@@ -48,6 +50,12 @@ test("a rejected repair of a full database can be resumed", async () => {
   await confirm(page, "Resume repairs", "Resume");
   await confirm(page, "Approve", "Start the repair");
   await page.getByRole("cell", { name: "done", exact: true }).waitFor(PATIENT);
+  await page.goto(`${url}/backups`);
+  await page
+    .locator("table.backups")
+    .getByRole("cell", { name: /^16\.\d MB$/ })
+    .first()
+    .waitFor();
 }, 300_000);
 
 test("when the database fills again, the incident has the present cause", async () => {

@@ -87,3 +87,15 @@ test("after a restart of the monitor, a member is down as long as before, and it
   expect(await page.locator(".facts").innerText()).not.toMatch(/[1-9] %\n.*all methods|mostly/);
   await page.context().close();
 }, 180_000);
+
+test("a broken channel that was removed before a restart is no problem any more", async () => {
+  const { page } = await world.open("/ui/settings");
+  status = 404;
+  for (const index of [1, 2]) world.cluster.startMember(index);
+  await page.getByRole("link", { name: /reach.* webhook/ }).waitFor(PATIENT);
+  await world.monitor.program?.stop();
+  writeFileSync(file(), JSON.stringify({ ...configuration(), alerts: {} }));
+  await world.monitor.restart();
+  await page.getByText("healthy").waitFor({ timeout: 30_000 });
+  await page.context().close();
+}, 180_000);

@@ -45,7 +45,9 @@ test("after a recovery, the headline, the quorum bar and the buttons change toge
   });
   isBack = true;
   await page.getByRole("heading", { name: "Healthy." }).waitFor(SOON);
-  expect((await seen.jsonValue()).filter((text) => /Healthy/.test(text) && /2 of 3|Acknowledge/.test(text))).toEqual([]);
+  expect((await seen.jsonValue()).filter((text) => /Healthy/.test(text) && /2 of 3|Acknowledge/.test(text))).toEqual(
+    [],
+  );
   await page.context().close();
 });
 

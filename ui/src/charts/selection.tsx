@@ -17,6 +17,8 @@ export interface Selection {
   picked: Range | null;
   /** The range is used as soon as the pointer is released. */
   isZooming: boolean;
+  /** Where the chart is in which the range was dragged; undefined: it was selected otherwise. */
+  chart: DOMRect | undefined;
   clear: () => void;
   handlers: {
     onPointerDown: (event: PointerEvent) => void;
@@ -38,6 +40,7 @@ export function useSelection(range: Range, zoom: (picked: Range) => void): Selec
   /** The chart in which the drag began. */
   const dragged = useRef<DOMRect>();
   const zooms = useRef(false);
+  const [chart, setChart] = useState<DOMRect>();
   const length = range.to - range.from;
 
   /** Undefined: beside the charts. */
@@ -49,6 +52,7 @@ export function useSelection(range: Range, zoom: (picked: Range) => void): Selec
   const clear = useCallback(() => {
     start.current = null;
     setPicked(null);
+    setChart(undefined);
   }, []);
 
   const press = (event: KeyboardEvent) => {
@@ -76,13 +80,16 @@ export function useSelection(range: Range, zoom: (picked: Range) => void): Selec
     cursor,
     picked,
     isZooming: zooms.current && dragged.current !== undefined,
+    chart,
     clear,
     handlers: {
       onPointerDown: (event) => {
         const time = timeAt(event);
         if (event.button !== 0 || time === undefined) return;
         dragged.current = plotAt(event);
-        zooms.current = !event.shiftKey && !(event.target as Element).closest(".heat");
+        const isChart = !(event.target as Element).closest(".heat");
+        zooms.current = isChart && !event.shiftKey;
+        setChart(isChart ? dragged.current : undefined);
         start.current = { time, x: event.clientX };
         event.currentTarget.setPointerCapture(event.pointerId);
       },

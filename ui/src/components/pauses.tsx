@@ -11,7 +11,7 @@ import { ReadOnly } from "./read_only";
 
 interface Props {
   plan: ClusterRepairs;
-  /** The pause follows a success, and no repair is needed. */
+  /** The pause follows a success, and no repair waits for its end. */
   isRoutine?: boolean;
 }
 
@@ -24,7 +24,7 @@ export function Pauses({ plan: { cluster, pauses, mode }, isRoutine = false }: P
   };
   const effect = mode === "auto" ? "starts at once" : "is proposed again";
   return (
-    <section className="section half" aria-label="Paused repairs">
+    <section className="section half pauses" aria-label="Paused repairs">
       {pauseTexts(pauses, now, isRoutine).map((text) => (
         <p key={text} className={isRoutine ? "second" : undefined}>
           <Prose text={text} />

@@ -51,6 +51,17 @@ test("a late delivery and the first failure before it have rows of their own", (
   expect(rowsAt([attempt(20, "delivered"), fired(20)])).toEqual([time(20)]);
 });
 
+test("a member that is back after a restart has one row", () => {
+  const events = [event(21, "member_restarted"), event(21, "member_up"), event(21, "member_restarted", "m2")];
+  expect(rowsOf(events, [])).toHaveLength(2);
+  expect(rowsOf(events)).toHaveLength(3);
+});
+
+test("a delivery says what the news was, and not the state of its group", () => {
+  const sent = event(21, "notification_delivered", "slack", { rule: "QuorumLost", subject: "", news: "resolved" });
+  expect(rowsOf([sent])[0]?.text).toBe("slack was notified that QuorumLost is resolved.");
+});
+
 test("a benchmark is marked at its start", () => {
   const [mark] = marksOf([event(21, "benchmark_ended", "write", { started_at: time(20) })]);
   expect(mark?.at).toBe(Date.parse(time(20)));

@@ -99,9 +99,32 @@ function pastText(event: Event, events: readonly Event[], ended: readonly Alert[
 }
 
 /** The logged text of a notification does not name its channel. */
-function textOf({ type, subject, text }: Event): string {
-  if (type === "notification_delivered") return `Sent to ${subject}: ${text}`;
-  return type.startsWith("notification_") ? `Could not notify ${subject}: ${text}` : text;
+function textOf(event: Event): string {
+  const { type, subject: channel, text } = event;
+  if (!type.startsWith("notification_")) return text;
+  if (type !== "notification_delivered") return `Could not notify ${channel}: ${text}`;
+  const [rule, subject, news] = ["rule", "subject", "news"].map((name) => textIn(event, name));
+  if (!rule) return `Sent to ${channel}: ${text}`;
+  const alert = subject ? `${rule} on ${subject}` : rule;
+  if (news === "resolved" || news === "acknowledged") return `${channel} was notified that ${alert} is ${news}.`;
+  return `${channel} was ${news === "repeat" ? "reminded" : "notified"} of ${alert}.`;
+}
+
+const RESTART_SEEN_WITHIN = 15_000;
+
+/** A member that is back after a restart has one row for both. */
+function withRestartsJoined(events: readonly Event[]): Event[] {
+  const isPair = (up: Event, restart: Event) =>
+    up.type === "member_up" &&
+    restart.type === "member_restarted" &&
+    up.cluster === restart.cluster &&
+    up.subject === restart.subject &&
+    Math.abs((parse(restart.at) ?? 0) - (parse(up.at) ?? 0)) < RESTART_SEEN_WITHIN;
+  return events.flatMap((event) => {
+    if (event.type === "member_restarted" && events.some((up) => isPair(up, event))) return [];
+    const hasRestart = event.type === "member_up" && events.some((other) => isPair(event, other));
+    return hasRestart ? { ...event, text: `${event.text} It was restarted.` } : event;
+  });
 }
 
 /** Without the retries of a channel whose last attempt has failed too. Both lists have the oldest event first. */
@@ -127,7 +150,7 @@ export function rowsOf(events: readonly Event[], ended?: readonly Alert[]): Row[
   const rows: Event[] = [];
   // From the oldest on, so that a notification follows its alert.
   const logged = [...events].reverse();
-  for (const event of ended ? withoutRetries(logged) : logged) {
+  for (const event of ended ? withRestartsJoined(withoutRetries(logged)) : logged) {
     if (event.type !== "notification_delivered") {
       rows.push(event);
       continue;

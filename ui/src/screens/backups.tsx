@@ -74,6 +74,7 @@ function BackupTable({ backups, now }: { backups: readonly BackupRecord[]; now: 
   const shown = backups.filter((backup, index) => showsAll || index < FIRST_BACKUPS || hasFailed(backup));
   return (
     <section className="section">
+      <h2>Backups</h2>
       <table className="backups">
         <thead>
           <tr>

@@ -130,7 +130,7 @@ function Charts({ enlarged, ...props }: ChartsProps & { enlarged: Panel | undefi
       >
         <div className="cursor-time">
           <span>
-            {cursor !== null && <b>{eventsNear(marks, cursor, range)} </b>}
+            {cursor !== null && <b>{eventsNear(marks, cursor, range)}</b>}
             {time === null ? "latest values" : `values at ${moment(time, now)}`}
           </span>
         </div>
@@ -149,7 +149,7 @@ function Charts({ enlarged, ...props }: ChartsProps & { enlarged: Panel | undefi
             ))}
           </>
         )}
-        {picked && !selection.isZooming && <PickedRange {...{ picked, range, now, actions }} />}
+        {picked && !selection.isZooming && <PickedRange {...{ picked, range, now, actions }} chart={selection.chart} />}
       </ChartArea>
       {(!enlarged || enlarged.id === "database") && (
         <div className="charts">
@@ -184,7 +184,7 @@ function Comparison({ compared, ...props }: ChartsProps & { compared: readonly C
         {charts.map((chart) => (
           <ComparedRow key={chart.metric} chart={chart} {...common} />
         ))}
-        {picked && !selection.isZooming && <PickedRange {...{ picked, range, now, actions }} />}
+        {picked && !selection.isZooming && <PickedRange {...{ picked, range, now, actions }} chart={selection.chart} />}
       </ChartArea>
       <div className="chart">
         <div />

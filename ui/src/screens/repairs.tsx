@@ -82,7 +82,7 @@ export function RepairsScreen({ cluster }: { cluster: string }) {
             {own.filter(isOpen).map((repair) => (
               <OpenRepair key={repair.id} repair={repair} plan={plan} />
             ))}
-            {plan && hasPause && <Pauses plan={plan} isRoutine={isCoolDown(own) && !isWaiting} />}
+            {plan && hasPause && <Pauses plan={plan} isRoutine={isCoolDown(own) && !waitsForPause(plan)} />}
             {ended.length === 0 && <p className="section">No past repairs.</p>}
             {ended.length > 0 && (
               <table className="section top repairs">

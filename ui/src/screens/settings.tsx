@@ -145,39 +145,37 @@ function User() {
   );
 }
 
-function Shortcuts() {
-  const [off, setOff] = useState(shortcutsAreOff);
+interface SwitchProps {
+  read: () => boolean;
+  write: (isOn: boolean) => void;
+  children: string;
+}
+
+function Switch({ read, write, children }: SwitchProps) {
+  const [isOn, setOn] = useState(read);
   const change = () => {
-    setShortcutsOff(!off);
-    setOff(!off);
+    write(!isOn);
+    setOn(!isOn);
   };
   return (
-    <section>
-      <h2>Keyboard</h2>
-      <label>
-        <input type="checkbox" checked={!off} onChange={change} />
-        Enable keyboard shortcuts
-      </label>
-    </section>
+    <label>
+      <input type="checkbox" checked={isOn} onChange={change} />
+      {children}
+    </label>
   );
 }
 
-function Times() {
-  const [inUtc, setInUtc] = useState(timesAreUtc);
-  const change = () => {
-    setTimesUtc(!inUtc);
-    setInUtc(!inUtc);
-  };
-  return (
-    <section>
-      <h2>Time zone</h2>
-      <label>
-        <input type="checkbox" checked={inUtc} onChange={change} />
-        Show times in UTC
-      </label>
-    </section>
-  );
-}
+const Browser = () => (
+  <section>
+    <h2>This browser</h2>
+    <Switch read={() => !shortcutsAreOff()} write={(isOn) => setShortcutsOff(!isOn)}>
+      Enable keyboard shortcuts
+    </Switch>
+    <Switch read={timesAreUtc} write={setTimesUtc}>
+      Show times in UTC
+    </Switch>
+  </section>
+);
 
 function Configuration() {
   const { may, why } = useRights();
@@ -226,10 +224,7 @@ export function Settings() {
       <div className="columns section">
         <Monitor />
         <User />
-        <div>
-          <Shortcuts />
-          <Times />
-        </div>
+        <Browser />
       </div>
       <Monitors />
       {may("read") && (

@@ -68,7 +68,7 @@ export function Restore({ page, name }: { page: Backups; name: string }) {
   const chosen = page.backups.find((backup) => backup.name === name);
   const command = name ? chosen && commands && withBackup(commands.restore, chosen) : page.restore_command;
   const state = chosen
-    ? `the backup of ${moment(parse(chosen.taken_at) ?? now, now)}`
+    ? `the backup of ${moment(parse(chosen.taken_at) ?? now, now)}, without the writes after it`
     : "the latest state that is stored";
   const periods = useMemo(() => (changes.covered.length > 0 ? periodsOf(changes, now) : []), [changes, now]);
   return (

@@ -153,14 +153,20 @@ interface PickedProps {
   range: Range;
   now: number;
   actions: Record<string, () => void>;
+  chart: DOMRect | undefined;
 }
 
-/** For a range that was marked with Shift or in a heat strip. On its side. */
-export function PickedRange({ picked, range, now, actions }: PickedProps) {
+/** For a range that was marked with Shift or in a heat strip. In its chart, or else on its side. */
+export function PickedRange({ picked, range, now, actions, chart }: PickedProps) {
   const isRight = xOf((picked.from + picked.to) / 2, range) > 50;
   const text = (time: number) => (range.to - range.from <= HOUR ? clock(time) : since(time, now));
   return (
-    <div className={isRight ? "picked-range right" : "picked-range"} role="toolbar" aria-label="Selected range">
+    <div
+      className={isRight ? "picked-range right" : "picked-range"}
+      style={chart && { inset: `${Math.max(0, chart.top)}px auto auto ${chart.left}px` }}
+      role="toolbar"
+      aria-label="Selected range"
+    >
       <span aria-live="polite">
         {text(picked.from)} to {text(picked.to)}
       </span>
