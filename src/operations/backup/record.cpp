@@ -12,6 +12,7 @@
 
 #include "base/digest.hpp"
 #include "base/stored_codecs.hpp"
+#include "launcher/failure_line.hpp"
 #include "model/stored_member.hpp"
 #include "os/platform.hpp"
 #include "snapshot/bolt_file.hpp"
@@ -27,6 +28,17 @@ constexpr int kFormat = 1;
 // delete the record from a bucket as the rest of an interrupted upload.
 constexpr int kCompressedFormat = 2;
 constexpr std::array<std::string_view, 4> kProofStates{"", "proven", "not_proven", "failed"};
+
+// Until 0.11, most failures of etcd's programs counted as damage, and replaced the earlier result.
+// Only the stored reason tells them from evidence about the file.
+void withdraw_unfounded_failure(Verification& stored) {
+  const auto& why = stored.why;
+  const bool is_of_program = why.starts_with("etcdutl snapshot restore: ") ||
+                             why.starts_with("etcdctl snapshot restore: ") ||
+                             why.starts_with("m1 exited during startup, ");
+  if (stored.state == State::kFailed && is_of_program && !launcher::rejects_database(why))
+    stored = {.changes = std::move(stored.changes)};
+}
 
 struct BackupRecordFormat {
   using Json = nlohmann::json;
@@ -80,6 +92,7 @@ struct BackupRecordFormat {
     field.when_read([&](const Json& saved) {
       if (const auto proof = saved.value("changes", Json()); proof.is_object())
         stored::Reader<BackupRecordFormat>::read(proof, verification.changes);
+      withdraw_unfounded_failure(verification);
     });
   }
 

@@ -10,6 +10,25 @@ namespace {
 
 using namespace std::chrono_literals;
 
+TEST(BackupRecordText, IsDamagedOnlyOnEvidenceAboutTheFile) {
+  using enum Verification::State;
+  const struct {
+    std::string why;
+    Verification::State state;
+  } table[] = {
+      {"etcdutl snapshot restore: \tetcdutl/main.go:27 +0x13", kPending},
+      {"etcdctl snapshot restore: Error: mkdir data: read-only file system", kPending},
+      {"m1 exited during startup, exit code 2: gs 0x0", kPending},
+      {"etcdutl snapshot restore: panic: invalid database", kFailed},
+      {"a.db has changed since it was written: its SHA-256 differs", kFailed},
+      {"6 keys were restored, not 5", kFailed},
+  };
+  for (const auto& [why, state] : table) {
+    const BackupRecord stored{.verification = {.state = kFailed, .why = why}};
+    EXPECT_EQ(parse_record(to_json_text(stored)).value().verification.state, state) << why;
+  }
+}
+
 TEST(BackupRecordText, IsReadAgain) {
   BackupRecord record{
       .cluster = "prod",

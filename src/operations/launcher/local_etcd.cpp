@@ -13,6 +13,7 @@
 #include "async/subprocess.hpp"
 #include "async/timeout.hpp"
 #include "async/when_all.hpp"
+#include "launcher/failure_line.hpp"
 #include "launcher/reserved_port.hpp"
 #include "launcher/scratch_dir.hpp"
 #include "os/platform.hpp"
@@ -41,15 +42,6 @@ Result<std::uint16_t> choose_port(const std::string& host, std::uint16_t wanted,
   if (wanted != 0) return wanted;
   ETCDMON_TRY(held, ReservedPort::take(host));
   return held.number();
-}
-
-std::string last_line(const std::string& file) {
-  std::ifstream in(file);
-  std::string last;
-  for (std::string line; std::getline(in, line);) {
-    if (!line.empty()) last = std::move(line);
-  }
-  return last;
 }
 
 // etcd sends READY=1 to the service manager's socket after it has joined and serves clients.
@@ -364,7 +356,8 @@ Task<Result<void>> LocalEtcd::ready(std::size_t i, Deadline deadline) {
                     slot.member.name + " did not join its cluster in time", Cause::kTimeout};
   }
   if (const auto& ended = *outcome) {
-    const auto line = last_line(slot.member.log_file);
+    std::ifstream log(slot.member.log_file);
+    const auto line = failure_line(log);
     const bool is_port_taken = line.find(kAddressInUse) != std::string::npos;
     co_return Error{
         ErrorCode::kUnavailable,

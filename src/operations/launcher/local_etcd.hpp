@@ -28,7 +28,7 @@ namespace etcdmon::launcher {
 /// Threads:  the loop only; the members end with the thread that started them. Lifetime: the
 /// destructor kills all members and removes the folder, unless it is kept. Must outlive its
 /// coroutines. Errors:   kDeadlineExceeded: a condition was not met in time; kUnavailable: a member
-/// ended while waiting for it (with its last log line); otherwise etcdctl's message. Cancel: steps
+/// ended while waiting for it (with failure_line()); otherwise etcdctl's message. Cancel: steps
 /// that were started (a new member, a removal) are not undone.
 class LocalEtcd {
  public:

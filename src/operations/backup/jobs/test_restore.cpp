@@ -2,7 +2,7 @@
 
 #include <chrono>
 #include <filesystem>
-#include <string_view>
+#include <sstream>
 #include <utility>
 
 #include <fmt/format.h>
@@ -15,6 +15,7 @@
 #include "etcd/endpoint_connection.hpp"
 #include "etcd/kv.hpp"
 #include "launcher/etcd_binary.hpp"
+#include "launcher/failure_line.hpp"
 #include "launcher/local_etcd.hpp"
 #include "launcher/scratch_dir.hpp"
 #include "model/etcd_release.hpp"
@@ -41,11 +42,6 @@ struct RestoreTools {
   std::string restore{};  // etcdutl; of 3.4 etcdctl
 };
 
-std::string last_line_of(std::string_view text) {
-  while (text.ends_with('\n')) text.remove_suffix(1);
-  return std::string(text.substr(text.rfind('\n') + 1));
-}
-
 Task<std::optional<Verification>> restore_files(const RestoreTools& tools, std::string file,
                                                 std::string data_dir, Deadline deadline) {
   // The member never contacts its own peer URL. check_file() has compared the checksum, which a
@@ -60,10 +56,11 @@ Task<std::optional<Verification>> restore_files(const RestoreTools& tools, std::
   const auto result = co_await async::capture(std::move(options), {}, deadline);
   if (!result) co_return not_verified(result.error().message);
   if (result->status.ok()) co_return std::nullopt;
-  auto why = fmt::format("{} snapshot restore: {}",
-                         std::filesystem::path(tools.restore).filename().string(),
-                         last_line_of(result->err.empty() ? result->out : result->err));
-  co_return judge_tool_failure(std::move(why), result->status.signal != 0);
+  std::istringstream output(result->err.empty() ? result->out : result->err);
+  const auto line = launcher::failure_line(output);
+  co_return judge_tool_failure(fmt::format("{} snapshot restore: {}",
+                                           std::filesystem::path(tools.restore).filename().string(),
+                                           line.empty() ? to_string(result->status) : line));
 }
 
 // What the restored member answers.
@@ -147,7 +144,7 @@ Task<Verification> start_and_compare(const RestoreTest& test, const RestoreTools
                                         .tls = *tls,
                                         .quota_bytes = quota_for_verification(test.backup)});
   const auto ready = co_await server.start(deadline);
-  if (!ready) co_return judge_start_error(ready.error());
+  if (!ready) co_return judge_tool_failure(ready.error().message);
   auto result = co_await query_restored(test, server, *tls, started, deadline);
   co_await server.stop_all(5s);
   co_return result;

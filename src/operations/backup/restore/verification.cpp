@@ -1,9 +1,6 @@
 #include "backup/restore/verification.hpp"
 
 #include <algorithm>
-#include <array>
-#include <cctype>
-#include <string_view>
 #include <utility>
 
 #include <fmt/format.h>
@@ -11,6 +8,7 @@
 #include "backup/restore/source.hpp"
 #include "base/units.hpp"
 #include "etcd/errors.hpp"
+#include "launcher/failure_line.hpp"
 
 namespace etcdmon::backup {
 
@@ -23,19 +21,6 @@ constexpr std::uint64_t kLogSpace = 200'000'000;
 
 Verification restore_failed(std::string why) {
   return {.state = State::kFailed, .why = std::move(why)};
-}
-
-// These say something about this machine, not about the backup.
-bool is_local_trouble(std::string_view message) {
-  constexpr std::array<std::string_view, 7> kTroubles{
-      "no space left",     "disk quota exceeded", "cannot allocate memory",
-      "permission denied", "too many open files", "address already in use",
-      "killed by sig"};
-  std::string lower(message);
-  std::ranges::transform(lower, lower.begin(), [](unsigned char c) { return std::tolower(c); });
-  return std::ranges::any_of(kTroubles, [&lower](std::string_view trouble) {
-    return lower.find(trouble) != std::string::npos;
-  });
 }
 
 }  // namespace
@@ -87,18 +72,13 @@ std::uint64_t space_for_restore(std::uint64_t snapshot_bytes) {
   return snapshot_bytes + kLogSpace;
 }
 
-Verification judge_tool_failure(std::string message, bool was_killed) {
-  if (was_killed || is_local_trouble(message)) return not_verified(std::move(message));
-  return restore_failed(std::move(message));
+Verification judge_tool_failure(std::string message) {
+  if (launcher::rejects_database(message)) return restore_failed(std::move(message));
+  return not_verified(std::move(message));
 }
 
 std::uint64_t quota_for_verification(const BackupRecord& expected) {
   return 2 * expected.bytes + kLogSpace;
-}
-
-Verification judge_start_error(const Error& error) {
-  const bool is_fault = error.code == ErrorCode::kUnavailable && !is_local_trouble(error.message);
-  return is_fault ? restore_failed(error.message) : not_verified(error.message);
 }
 
 Verification judge_read_error(const Error& error) {

@@ -28,11 +28,11 @@ std::optional<Verification> judge_file(const BackupRecord& record, const std::st
 /// What the restored member must have. `found`: the record that was read from the file.
 BackupRecord expected_from_file(BackupRecord record, const BackupRecord& found);
 std::uint64_t space_for_restore(std::uint64_t snapshot_bytes);
-/// `snapshot restore` has failed with this message.
-Verification judge_tool_failure(std::string message, bool was_killed);
+/// `snapshot restore`, or the start of etcd, has failed with this message. That is a fault of the
+/// backup only if the program has rejected its content.
+Verification judge_tool_failure(std::string message);
 /// In bytes. With etcd's default, a large database would raise an alarm.
 std::uint64_t quota_for_verification(const BackupRecord& expected);
-Verification judge_start_error(const Error& error);
 Verification judge_read_error(const Error& error);
 std::optional<Verification> judge_restored_keys(const BackupRecord& expected, std::int64_t revision,
                                                 std::int64_t keys);
