@@ -111,6 +111,24 @@ TEST_F(StateOrMemory, LeavesANewerFileAlone) {
   EXPECT_EQ(set_aside_damaged_state(path_, {}).value(), "");
 }
 
+TEST_F(StateOrMemory, IsNotReplacedByAnotherDatabase) {
+  const auto before = bytes();
+  const auto other = path_ + ".other";
+  for (const auto* const schema :
+       {"CREATE TABLE dashboard(title)", "CREATE TABLE t(a); DROP TABLE t",
+        "CREATE TABLE record(kind, key, body); PRAGMA user_version=3"}) {
+    SCOPED_TRACE(schema);
+    std::filesystem::remove(other);
+    ASSERT_TRUE(detail::Database::open(other).value().run(schema));
+    const auto restored = restore_state(path_, other, {});
+    ASSERT_FALSE(restored);
+    EXPECT_EQ(restored.error().code, ErrorCode::kFailedPrecondition);
+    EXPECT_EQ(bytes(), before);
+    EXPECT_FALSE(check_state(other));
+    EXPECT_FALSE(repair_state(other, {}));
+  }
+}
+
 TEST_F(StateOrMemory, ARestoredCopyHasNoSessions) {
   const Record other{Kind::kMonitor, "other", "{}"};
   const auto copy = path_ + ".copy";

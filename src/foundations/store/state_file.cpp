@@ -113,6 +113,16 @@ Result<StateTable> copy_table(OpenState& from, OpenState& to, const std::string&
   return table;
 }
 
+// A migration would turn any other SQLite file into an empty state.db.
+Result<void> require_state_schema(OpenState& state, const std::vector<std::string>& tables) {
+  constexpr std::array kSinceFirstVersion{"record", "history", "outbox", "dead_letter", "attempt"};
+  ETCDMON_TRY(const auto version, detail::version_of(state.database));
+  const auto exists = [&tables](const char* name) { return std::ranges::count(tables, name) > 0; };
+  if (version > 0 && std::ranges::all_of(kSinceFirstVersion, exists)) return {};
+  return Error{ErrorCode::kFailedPrecondition,
+               "this is an SQLite database, but not a state.db of etcd-monitor", Cause::kLocal};
+}
+
 Result<std::vector<StateTable>> check_tables(OpenState& state) {
   auto integrity = state.query("PRAGMA integrity_check(1)");
   ETCDMON_TRY(const bool row, integrity.step());
@@ -120,6 +130,7 @@ Result<std::vector<StateTable>> check_tables(OpenState& state) {
     return Error{ErrorCode::kDataLoss, row ? integrity.text(0) : "the file is unreadable"};
   std::vector<StateTable> tables;
   ETCDMON_TRY(const auto names, tables_of(state));
+  if (auto own = require_state_schema(state, names); !own) return std::move(own).error();
   for (const auto& name : names) {
     ETCDMON_TRY(const auto rows, count_rows(state, name));
     tables.push_back({.name = name, .rows = rows});

@@ -19,7 +19,7 @@ struct StateTable {
 };
 
 /// Reads the whole file. A monitor may use it at the same time.
-/// Errors: kNotFound; kDataLoss: the file is damaged.
+/// Errors: kNotFound; kDataLoss: the file is damaged; kFailedPrecondition: it is another database.
 Result<std::vector<StateTable>> check_state(const std::string& path);
 
 enum class IfExists : std::uint8_t { kRefuse, kReplace };
@@ -34,7 +34,7 @@ struct RepairResult {
 };
 /// Copies every readable row into a new file, which replaces the damaged one.
 /// Errors: kNotFound; kUnavailable: a monitor uses the file; kFailedPrecondition: it was written by
-/// a newer version.
+/// a newer version, or is another database.
 Result<RepairResult> repair_state(const std::string& path, WallTime now);
 
 struct RestoredState {
@@ -48,7 +48,8 @@ struct RestoredState {
 };
 /// Replaces the file by a copy of `from`. The old file and its logs are kept under another name.
 /// Errors: kNotFound, kDataLoss: `from` is missing or damaged, and nothing was changed;
-/// kFailedPrecondition: it was written by a newer version; kUnavailable: a monitor uses the file.
+/// kFailedPrecondition: it was written by a newer version, or is another database; kUnavailable: a
+/// monitor uses the file.
 Result<RestoredState> restore_state(const std::string& path, const std::string& from, WallTime now);
 
 }  // namespace etcdmon::store
