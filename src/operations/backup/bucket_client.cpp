@@ -52,7 +52,9 @@ std::string right_region(const net::HttpReply& reply) {
   return region;
 }
 
-std::string region_advice(const net::HttpReply& reply) {
+std::string advice_after(const net::HttpReply& reply) {
+  if (detail::element_of(reply.body, "Code") == "InvalidObjectState")
+    return "; the object is archived, so restore it in the bucket first";
   const auto region = right_region(reply);
   return region.empty() ? region : "; set `backup.s3.region` to " + region;
 }
@@ -77,7 +79,7 @@ Error refusal_of(const net::HttpReply& reply) {
   const auto message = detail::element_of(reply.body, "Message");
   return {code, fmt::format("the bucket refused the request: {}{}{} (HTTP {}){}", reason,
                             reason.empty() || message.empty() ? "" : ": ", message, reply.status,
-                            region_advice(reply))};
+                            advice_after(reply))};
 }
 
 BucketClient::BucketClient(Executor executor, Options options)

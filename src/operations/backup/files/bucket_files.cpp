@@ -78,6 +78,17 @@ Task<Result<net::HttpReply>> BucketFiles::send(Request request) {
   co_return with_context(std::move(reply).error(), location());
 }
 
+// Ceph answers 404 for a missing object only if the user may list the whole bucket, and otherwise
+// 403. A policy for one prefix does not allow that.
+Task<Result<net::HttpReply>> BucketFiles::read_object(std::string name, std::string range) {
+  Request request{.method = "GET", .key = folder_ + name, .range = std::move(range)};
+  auto reply = co_await send(std::move(request));
+  if (reply || reply.error().code != ErrorCode::kPermissionDenied) co_return reply;
+  const auto listed = co_await list_objects(name);
+  if (!listed || listed->sizes.contains(folder_ + name)) co_return reply;
+  co_return Error{ErrorCode::kNotFound, fmt::format("{}/{} does not exist", location(), name)};
+}
+
 Task<Result<detail::ObjectList>> BucketFiles::list_objects(std::string prefix) {
   detail::ObjectList all;
   do {
@@ -139,8 +150,7 @@ Task<Result<std::string>> BucketFiles::get(std::string name) {
     if (options_.use.adds_copies) copies_.note_use(copy->second);
     if (auto bytes = copies_.read(copy->second)) co_return *std::move(bytes);
   }
-  Request request{.method = "GET", .key = folder_ + name};
-  auto reply = co_await send(std::move(request));
+  auto reply = co_await read_object(name, std::string());
   if (!reply) co_return std::move(reply).error();
   keep_copy(name, *reply, reply->body);
   co_return std::move(reply->body);
@@ -199,10 +209,8 @@ Task<Result<std::string>> BucketFiles::get_file(StoredFile file, std::string dir
   auto failure = out ? std::error_code() : out.error();
   for (std::uint64_t at = 0; at < file.bytes && !failure;) {
     const auto end = std::min<std::uint64_t>(at + options_.part_size, file.bytes);
-    Request request{.method = "GET",
-                    .key = folder_ + file.name,
-                    .range = fmt::format("bytes={}-{}", at, end - 1)};
-    const auto part = co_await send(std::move(request));
+    auto range = fmt::format("bytes={}-{}", at, end - 1);
+    const auto part = co_await read_object(file.name, std::move(range));
     if (!part) co_return part.error();
     if (part->body.size() != end - at)
       co_return Error{ErrorCode::kUnavailable, location() + " sent an incomplete part"};

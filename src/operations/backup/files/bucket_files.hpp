@@ -45,6 +45,8 @@ class BucketFiles final : public FileStore {
   using Request = BucketClient::Request;
 
   Task<Result<net::HttpReply>> send(Request request);
+  /// `range`: see Request.
+  Task<Result<net::HttpReply>> read_object(std::string name, std::string range);
   Task<Result<detail::ObjectList>> list_objects(std::string prefix);
   /// False: they must be deleted one by one.
   Task<bool> remove_together(std::span<const std::string> names);

@@ -104,6 +104,27 @@ TEST(BucketFiles, DeletesManyFilesWithOneRequestIfTheServiceCan) {
   }
 }
 
+TEST(BucketFiles, TellsAMissingObjectFromARefusedOneIfBothGet403) {
+  const struct {
+    std::string name;
+    bool may_list;
+    ErrorCode code;
+  } table[] = {{"meta/note", true, ErrorCode::kNotFound},
+               {"meta/note.old", true, ErrorCode::kPermissionDenied},
+               {"meta/note", false, ErrorCode::kPermissionDenied}};
+  for (const auto& row : table) {
+    Loop loop;
+    test::FakeBucket bucket;
+    BucketFiles files(loop.get_executor(), bucket.options("prod"));
+    bucket.objects = {{"etcd/prod/meta/note.old", "x"}};
+    bucket.refuse = [&row](const net::HttpRequest& request) {
+      const bool lists = request.url.reveal().find("list-type") != std::string::npos;
+      return lists && row.may_list ? 0 : 403;
+    };
+    EXPECT_EQ(run_on(loop, files.get(row.name)).error().code, row.code) << &row - table;
+  }
+}
+
 TEST(BucketFiles, ReadsTheCredentialsAgainAfterARefusal) {
   Loop loop;
   test::FakeBucket bucket;
