@@ -66,6 +66,7 @@ test   zstd                                           compressed logs
 test   zip                                            snapshots as k3s and RKE pack them
 test   strace                                         slow disks: delays fdatasync
 test   age                                            encrypts backups, and decrypts them as an operator would
+test   openssh-client                                 an SSH key with a passphrase, for encrypted backups
 test   openssl                                        certificates for TLS tests
 test   curl                                           talks to the API as a user would
 test   jq                                             reads its answers

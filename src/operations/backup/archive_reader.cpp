@@ -38,6 +38,15 @@ Result<snapshot::Segment> checked_segment(const SegmentName& name, std::string_v
   return segment;
 }
 
+Result<AgeKey> key_for(Job& job, const SegmentName& name) {
+  if (!name.is_encrypted) return AgeKey();
+  if (!age_key_file().empty()) return open_age_key(job);
+  return Error{ErrorCode::kFailedPrecondition,
+               "the change log is encrypted: set AGE_KEY_FILE to the file with the secret key of "
+               "the backups",
+               Cause::kLocal};
+}
+
 // A missing `age` must not look like a missing file.
 Error as_decryption_error(Error error, const std::string& file) {
   if (error.code == ErrorCode::kNotFound) error.code = ErrorCode::kFailedPrecondition;
@@ -59,6 +68,7 @@ Result<SnapshotBytes> with_recorded_hash(Result<snapshot::MappedDatabase> databa
 
 struct ArchiveReader::Load {
   StoredSegment segment{};
+  AgeKey key{};
   Result<snapshot::Segment> result = Error{ErrorCode::kInternal, "not read"};
   async::Event done{};
 };
@@ -76,19 +86,11 @@ Task<> ArchiveReader::close() {
       co_await pool_.close(std::chrono::steady_clock::now() + std::chrono::seconds(10)));
 }
 
-Task<Result<snapshot::Segment>> ArchiveReader::fetch_and_check(SegmentName name) {
-  auto key_file = age_key_file();
-  if (name.is_encrypted && key_file.empty()) {
-    co_return Error{
-        ErrorCode::kFailedPrecondition,
-        "the change log is encrypted: set AGE_KEY_FILE to the file with the secret key of the "
-        "backups",
-        Cause::kLocal};
-  }
+Task<Result<snapshot::Segment>> ArchiveReader::fetch_and_check(SegmentName name, AgeKey key) {
   auto bytes = co_await archive_.get(name);
   if (!bytes) co_return with_context(std::move(bytes).error(), to_string(name));
   const auto file = fmt::format("{}/{}/{}", archive_.location(), kChangesFolder, to_string(name));
-  if (name.is_encrypted) bytes = co_await decrypt_bytes(std::move(key_file), *std::move(bytes));
+  if (name.is_encrypted) bytes = co_await decrypt_bytes(std::move(key), *std::move(bytes));
   if (!bytes) co_return as_decryption_error(std::move(bytes).error(), file);
   auto check = [name, content = *std::move(bytes)] { return checked_segment(name, content); };
   auto segment = co_await pool_.run(std::move(check));
@@ -97,7 +99,7 @@ Task<Result<snapshot::Segment>> ArchiveReader::fetch_and_check(SegmentName name)
 }
 
 Task<> ArchiveReader::load(std::shared_ptr<Load> started) {
-  started->result = co_await fetch_and_check(started->segment.name);
+  started->result = co_await fetch_and_check(started->segment.name, started->key);
   started->done.set();
 }
 
@@ -109,7 +111,13 @@ Task<Result<snapshot::Segment>> ArchiveReader::result_of(std::shared_ptr<Load> s
 std::shared_ptr<ArchiveReader::Load> ArchiveReader::begin(const StoredSegment& segment) {
   auto started = std::make_shared<Load>();
   started->segment = segment;
-  scope_.spawn("segment", load(started));
+  if (auto key = key_for(archive_.job(), segment.name)) {
+    started->key = *std::move(key);
+    scope_.spawn("segment", load(started));
+  } else {
+    started->result = key.error();
+    started->done.set();
+  }
   return started;
 }
 
@@ -126,6 +134,7 @@ void ArchiveReader::read_ahead() {
   for (; !expected_.empty() && ahead_.size() < window_; expected_.pop_front()) {
     bytes += expected_.front().bytes;
     if (ahead_.size() >= kFewestAhead && bytes > kStoredBytesAhead) break;
+    if (!ahead_.empty() && ahead_.back()->key.may_prompt) break;
     ahead_.push_back(begin(expected_.front()));
   }
 }
@@ -172,7 +181,7 @@ Result<snapshot::MappedDatabase> map_backup_file(Job& job, const BackupRecord& b
   if (backup.encryption) {
     if (const auto same = check_encrypted_file(backup, file); !same) return same.error();
     const auto encrypted = std::exchange(file, directory + "/decrypted");
-    if (const auto done = job.wait(decrypt_backup(backup, encrypted, file)); !done)
+    if (const auto done = decrypt_backup(job, backup, encrypted, file); !done)
       return as_decryption_error(done.error(), backup.file_name());
   }
   auto database = snapshot::map_database(

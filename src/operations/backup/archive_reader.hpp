@@ -9,6 +9,7 @@
 
 #include "async/blocking_pool.hpp"
 #include "async/task_scope.hpp"
+#include "backup/age_key.hpp"
 #include "backup/archive.hpp"
 #include "backup/changes/reader.hpp"
 #include "snapshot/files/database.hpp"
@@ -17,7 +18,7 @@ namespace etcdmon::backup {
 
 /// Works on the expected segments while the caller uses earlier ones: up to 16 at once, with up to
 /// 2 MB of stored bytes beyond the first two. Each may need a request and a process of `age`, and
-/// other threads decompress them. The secret key is in age_key_file(). Decrypted segments are not
+/// other threads decompress them. The secret key is open_age_key(). Decrypted segments are not
 /// written to a disk.
 ///
 /// Threads:  that of the job.
@@ -42,7 +43,7 @@ class ArchiveReader final : public HistoryFiles {
   std::shared_ptr<Load> begin(const StoredSegment& segment);
   void read_ahead();
   Task<> load(std::shared_ptr<Load> started);
-  Task<Result<snapshot::Segment>> fetch_and_check(SegmentName name);
+  Task<Result<snapshot::Segment>> fetch_and_check(SegmentName name, AgeKey key);
   static Task<Result<snapshot::Segment>> result_of(std::shared_ptr<Load> started);
   Task<> close();
 

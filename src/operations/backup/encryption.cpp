@@ -1,8 +1,8 @@
 #include "backup/encryption.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
-#include <cstdlib>
 #include <cstring>
 #include <filesystem>
 #include <utility>
@@ -11,6 +11,7 @@
 #include <fmt/ranges.h>
 
 #include "async/subprocess.hpp"
+#include "backup/job.hpp"
 #include "backup/restore_plan.hpp"
 #include "base/digest.hpp"
 #include "base/file_error.hpp"
@@ -55,13 +56,28 @@ Task<Result<std::string>> run_age(std::vector<std::string> recipients,
                   Cause::kLocal};
 }
 
+// A crash of age, or a file that it cannot open, says nothing about the encrypted data.
+ErrorCode code_of_failed_decryption(std::string_view reason) {
+  const auto has = [reason](std::string_view part) { return reason.find(part) != reason.npos; };
+  if (has("no space left")) return ErrorCode::kResourceExhausted;
+  if (has("identit") || has("passphrase") || reason.starts_with("reading \""))
+    return ErrorCode::kPermissionDenied;
+  constexpr std::array<std::string_view, 8> kRejections{
+      "failed to read header", "invalid header intro", "bad header MAC",
+      "failed to read nonce",  "unexpected EOF",       "failed to decrypt and authenticate",
+      "last chunk is empty",   "trailing data"};
+  return std::ranges::any_of(kRejections, has) ? ErrorCode::kDataLoss : ErrorCode::kUnavailable;
+}
+
 // Without `files`, it decrypts `bytes` and returns the result.
-Task<Result<std::string>> run_age_decrypt(std::string key_file, std::vector<std::string> files,
+Task<Result<std::string>> run_age_decrypt(AgeKey key, std::vector<std::string> files,
                                           std::string bytes) {
-  async::Subprocess::Options options{
-      .argv = {"age", "--decrypt", "--identity", std::move(key_file)}};
+  async::Subprocess::Options options{.argv = {"age", "--decrypt", "--identity", key.file}};
   options.argv.insert(options.argv.end(), files.begin(), files.end());
-  auto done = co_await async::capture(std::move(options), std::move(bytes), Deadline::max());
+  auto running = key.may_prompt
+                     ? capture_on_terminal(std::move(options), std::move(bytes))
+                     : async::capture(std::move(options), std::move(bytes), Deadline::max());
+  auto done = co_await std::move(running);
   if (!done) {
     if (done.error().code != ErrorCode::kNotFound) co_return done.error();
     co_return Error{ErrorCode::kNotFound,
@@ -69,11 +85,7 @@ Task<Result<std::string>> run_age_decrypt(std::string key_file, std::vector<std:
   }
   if (done->status.ok()) co_return std::move(done->out);
   const auto reason = reason_of(done->err);
-  if (reason.find("no space left") != std::string::npos)
-    co_return Error{ErrorCode::kResourceExhausted, "age: " + reason, Cause::kLocal};
-  const bool is_about_key =
-      reason.find("identit") != std::string::npos || reason.starts_with("reading \"");
-  co_return Error{is_about_key ? ErrorCode::kPermissionDenied : ErrorCode::kDataLoss,
+  co_return Error{code_of_failed_decryption(reason),
                   "age: " + (reason.empty() ? to_string(done->status) : reason), Cause::kLocal};
 }
 
@@ -127,27 +139,23 @@ Task<Result<std::string>> encrypt_bytes(std::vector<std::string> recipients, std
   return run_age(std::move(recipients), {}, std::move(bytes));
 }
 
-Task<Result<std::string>> decrypt_bytes(std::string key_file, std::string bytes) {
-  return run_age_decrypt(std::move(key_file), {}, std::move(bytes));
+Task<Result<std::string>> decrypt_bytes(AgeKey key, std::string bytes) {
+  return run_age_decrypt(std::move(key), {}, std::move(bytes));
 }
 
-std::string age_key_file() {
-  const char* const file = std::getenv("AGE_KEY_FILE");
-  return file == nullptr ? std::string() : file;
-}
-
-Task<Result<void>> decrypt_backup(BackupRecord record, std::string from, std::string to) {
-  auto key_file = age_key_file();
-  if (key_file.empty()) {
-    co_return Error{ErrorCode::kFailedPrecondition,
-                    "it is encrypted: set AGE_KEY_FILE to the file with the secret key for " +
-                        names_of_keys(*record.encryption),
-                    Cause::kLocal};
+Result<void> decrypt_backup(Job& job, const BackupRecord& record, std::string from,
+                            std::string to) {
+  if (age_key_file().empty()) {
+    return Error{ErrorCode::kFailedPrecondition,
+                 "it is encrypted: set AGE_KEY_FILE to the file with the secret key for " +
+                     names_of_keys(*record.encryption),
+                 Cause::kLocal};
   }
-  std::vector<std::string> files{"--output", std::move(to), "--", std::move(from)};
-  const auto done = co_await run_age_decrypt(std::move(key_file), std::move(files), std::string());
-  if (!done) co_return done.error();
-  co_return Result<void>{};
+  ETCDMON_TRY(auto key, open_age_key(job));
+  const auto done = job.wait(
+      run_age_decrypt(std::move(key), {"--output", std::move(to), "--", std::move(from)}, {}));
+  if (!done) return done.error();
+  return {};
 }
 
 std::string decrypt_command(const Encryption& encryption, const std::string& from,

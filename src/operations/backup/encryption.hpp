@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "async/task.hpp"
+#include "backup/age_key.hpp"
 #include "backup/record.hpp"
 
 namespace etcdmon::backup {
@@ -19,15 +20,14 @@ Task<Result<Encryption>> encrypt_file(std::vector<std::string> recipients, std::
 
 /// For at most 64 MiB, which do not touch a disk. Errors: those of encrypt_file().
 Task<Result<std::string>> encrypt_bytes(std::vector<std::string> recipients, std::string bytes);
-/// The same limit. Errors: kNotFound: age is not installed; kPermissionDenied: `key_file` cannot be
-/// read, or has no matching key; kDataLoss: the bytes are damaged.
-Task<Result<std::string>> decrypt_bytes(std::string key_file, std::string bytes);
+/// The same limit. Errors: kNotFound: age is not installed; kPermissionDenied: `key` cannot be
+/// read, or does not match; kDataLoss: age has rejected the bytes; kUnavailable: it has failed.
+Task<Result<std::string>> decrypt_bytes(AgeKey key, std::string bytes);
 
-/// The user's file with the secret key, from the variable AGE_KEY_FILE; empty: it is not set.
-std::string age_key_file();
-/// Decrypts the stored file of a backup with age_key_file(). The result may be compressed.
-/// Errors: kFailedPrecondition: the variable is not set; those of decrypt_bytes().
-Task<Result<void>> decrypt_backup(BackupRecord record, std::string from, std::string to);
+/// Decrypts the stored file of a backup with open_age_key(). The result may be compressed.
+/// Errors: kFailedPrecondition: there is no age_key_file(); those of decrypt_bytes(),
+/// open_age_key() and Job::wait().
+Result<void> decrypt_backup(Job& job, const BackupRecord& record, std::string from, std::string to);
 
 /// Compares a stored file with the hash in its record, without decrypting or decompressing it.
 /// Errors: kDataLoss: it has changed; kNotFound, kPermissionDenied.

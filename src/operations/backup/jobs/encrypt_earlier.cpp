@@ -1,9 +1,11 @@
 #include "backup/jobs/encrypt_earlier.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include "backup/encryption.hpp"
 #include "backup/jobs/make_backup.hpp"
@@ -19,6 +21,13 @@ Error differs_when_read(const Archive& archive, const std::string& file) {
           fmt::format("{} in {} differs from what was written", file, archive.location())};
 }
 
+// A file may be archived, or have another owner or another key of the storage. The other files can
+// still be encrypted then.
+Result<std::string> as_read_of_one_file(Result<std::string> read, const std::string& file) {
+  if (read || read.error().code != ErrorCode::kPermissionDenied) return read;
+  return with_context(Error{ErrorCode::kFailedPrecondition, read.error().message}, file);
+}
+
 // Reads the file of `record` from the storage.
 Result<bool> is_stored_intact(Archive& archive, const BackupRecord& record) {
   ETCDMON_TRY(const auto scratch, archive.job().make_local_scratch());
@@ -32,7 +41,9 @@ Result<BackupRecord> encrypt_copy(Archive& archive, BackupRecord record,
                                   const std::string& target) {
   auto& job = archive.job();
   ETCDMON_TRY(const auto scratch, job.make_local_scratch());
-  ETCDMON_TRY(const auto plain, archive.fetch_stored(record, scratch.path().string()));
+  ETCDMON_TRY(const auto plain,
+              as_read_of_one_file(archive.fetch_stored(record, scratch.path().string()),
+                                  record.file_name()));
   // This is the last chance to see damage without the key. A damaged file still has secrets.
   if (const auto same = check_encrypted_file(record, plain); !same) {
     if (same.error().code != ErrorCode::kDataLoss) return same.error();
@@ -61,10 +72,68 @@ Result<void> encrypt_backup(Archive& archive, BackupRecord record) {
   return archive.finish_encryption(std::move(record));
 }
 
+// The plain file of a backup that is not listed, since its record cannot be used.
+struct UnlistedBackup {
+  std::string name{};
+  StoredFile file{};
+  std::string obstacle{};  // why it must not be replaced; empty: it may be
+};
+
+Result<std::vector<UnlistedBackup>> find_unlisted(Archive& archive, const Catalogue& catalogue) {
+  std::vector<UnlistedBackup> found;
+  if (archive.describe_unreadable_records().empty()) return found;
+  ETCDMON_TRY(const auto files, archive.wait(archive.files().list(archive.job().cluster() + "-")));
+  const auto exists = [&files](const std::string& name) {
+    return std::ranges::count(files, name, &StoredFile::name) > 0;
+  };
+  for (const auto& file : files) {
+    auto name = file.name;
+    if (name.ends_with(".gz") || name.ends_with(".zst")) name.resize(name.rfind('.'));
+    if (!name.ends_with(".db") || !exists(name + ".json") ||
+        std::ranges::count(catalogue.files().backups, name, &BackupRecord::name) > 0)
+      continue;
+    const auto text = archive.wait(archive.files().get(name + ".json"));
+    if (text && parse_record(*text)) continue;
+    auto& backup = found.emplace_back(UnlistedBackup{name, file});
+    // Whoever can read the record would no longer find its file.
+    if (!text || nlohmann::json::accept(*text)) {
+      backup.obstacle = "its record belongs to another user or version";
+    } else if (std::ranges::any_of(catalogue.histories(), &History::is_foreign)) {
+      backup.obstacle = "its record is damaged, and it may belong to another cluster";
+    } else if (exists(file.name + ".age")) {
+      backup.obstacle = "its record is damaged, and " + file.name + ".age exists already";
+    }
+  }
+  return found;
+}
+
+// The damaged record stays, so that commands keep warning about the backup.
+Result<void> encrypt_unlisted(Archive& archive, const UnlistedBackup& backup) {
+  if (!backup.obstacle.empty()) {
+    return Error{ErrorCode::kFailedPrecondition,
+                 fmt::format("{}: {}; encrypt the file yourself, or delete it", backup.file.name,
+                             backup.obstacle)};
+  }
+  auto& job = archive.job();
+  ETCDMON_TRY(const auto work, claim_work_directory(job, archive.work_directory()));
+  ETCDMON_TRY(const auto encrypted,
+              encrypt_copy(archive, {.name = backup.file.name, .bytes = backup.file.bytes},
+                           work.encrypted_snapshot()));
+  job.restart_timeout();
+  if (auto added = archive.add_file(encrypted, work.encrypted_snapshot()); !added) return added;
+  const auto is_intact = is_stored_intact(archive, encrypted);
+  const bool is_replaced = is_intact.value_or(false);
+  auto removed = archive.wait(
+      archive.files().remove({is_replaced ? backup.file.name : encrypted.file_name()}));
+  if (is_replaced) return removed;
+  return is_intact ? differs_when_read(archive, encrypted.file_name()) : is_intact.error();
+}
+
 // Readers accept segments that overlap, so both may exist for a while.
 Result<void> encrypt_segment(Archive& archive, const StoredSegment& plain) {
   auto& job = archive.job();
-  ETCDMON_TRY(auto bytes, archive.wait(archive.get(plain.name)));
+  ETCDMON_TRY(auto bytes,
+              as_read_of_one_file(archive.wait(archive.get(plain.name)), to_string(plain.name)));
   ETCDMON_TRY(const auto encrypted,
               job.wait(encrypt_bytes(job.settings().encryption.recipients, std::move(bytes))));
   if (archive.is_local()) {
@@ -99,7 +168,8 @@ class EncryptionRun {
       return;
     }
     if (error_.empty()) error_ = outcome.error().message;
-    // These concern one file: retention has deleted it, or another program has written it.
+    // These concern one file: retention has deleted it, another program has written it, or it
+    // cannot be read.
     const auto code = outcome.error().code;
     has_ended_ = code != ErrorCode::kNotFound && code != ErrorCode::kFailedPrecondition;
   }
@@ -116,17 +186,23 @@ class EncryptionRun {
   bool was_cut_short_ = false;
 };
 
-Result<StoredFiles> list_own_files(Archive& archive) {
+struct OwnFiles : StoredFiles {
+  std::vector<UnlistedBackup> unlisted{};
+};
+
+Result<OwnFiles> list_own_files(Archive& archive) {
   archive.job().restart_timeout();
   ETCDMON_TRY(const auto catalogue, archive.read_catalogue());
   if (const auto one = catalogue.require_one_cluster(); !one) return one.error();
-  return catalogue.files();
+  ETCDMON_TRY(auto unlisted, find_unlisted(archive, catalogue));
+  return OwnFiles{catalogue.files(), std::move(unlisted)};
 }
 
-PlainFiles plain_files_in(const StoredFiles& files) {
+PlainFiles plain_files_in(const OwnFiles& files) {
   PlainFiles plain;
   for (const auto& backup : files.backups)
     if (backup.has_plain_file()) plain.backups.push_back(backup.name);
+  for (const auto& backup : files.unlisted) plain.backups.push_back(backup.name);
   for (const auto& segment : files.segments)
     if (!segment.name.is_encrypted) ++plain.segments;
   return plain;
@@ -169,6 +245,8 @@ Result<PlainFiles> encrypt_earlier_files(Archive& archive, const etcd::Credentia
     run.note(verified);
   for (const auto& backup : files.backups)
     if (backup.has_plain_file() && run.may_begin()) run.note(encrypt_backup(archive, backup));
+  for (const auto& backup : files.unlisted)
+    if (run.may_begin()) run.note(encrypt_unlisted(archive, backup));
   for (const auto& segment : files.segments)
     if (!segment.name.is_encrypted && run.may_begin()) run.note(encrypt_segment(archive, segment));
   Archive::remove_copies(job);

@@ -27,6 +27,7 @@ struct WriteFaults {
   int writes_left = INT_MAX;
   bool last_one_lands = false;
   bool garbles = false;
+  std::string archived{};  ///< the file whose content is refused
 };
 
 class FaultyFiles : public FileStore {
@@ -41,7 +42,8 @@ class FaultyFiles : public FileStore {
   Task<Result<std::vector<std::string>>> list_folders() override { return files_->list_folders(); }
   Task<Result<std::string>> get(std::string name) override { return files_->get(std::move(name)); }
   Task<Result<std::string>> get_file(StoredFile file, std::string directory) override {
-    return files_->get_file(std::move(file), std::move(directory));
+    if (file.name == faults_.archived) co_return Error{ErrorCode::kPermissionDenied, "archived"};
+    co_return co_await files_->get_file(std::move(file), std::move(directory));
   }
   Task<Result<void>> put(std::string name, std::string bytes) override {
     if (faults_.garbles && name.ends_with(".age")) bytes.front() = '?';
@@ -120,7 +122,7 @@ class EarlierFiles : public testing::TestWithParam<bool> {
   std::string read(const std::string& name) {
     auto bytes = job_->wait(files_->get(name)).value_or("missing");
     if (!name.ends_with(".age")) return bytes;
-    return job_->wait(decrypt_bytes(key_, bytes)).value_or("unreadable");
+    return job_->wait(decrypt_bytes({.file = key_}, bytes)).value_or("unreadable");
   }
   // Those of the plain backup and of the segment.
   std::string names() {
@@ -224,6 +226,43 @@ TEST_P(EarlierFiles, DoNotIncludeThoseOfOtherPrograms) {
   store("2h.db", kPlainBackup);
   EXPECT_TRUE(run().empty());
   EXPECT_EQ(read("2h.db"), kPlainBackup) << "the user has decrypted it for a restore";
+}
+
+TEST_P(EarlierFiles, AreEncryptedAlthoughOneCannotBeRead) {
+  faults_.archived = "2h.db";
+  EXPECT_EQ(run(), (PlainFiles{{"2h.db"}, 0, PlainFiles::State::kFailed, "2h.db: archived"}));
+  faults_ = {};
+  EXPECT_TRUE(run().empty());
+  expect_restorable();
+}
+
+TEST_P(EarlierFiles, IncludeThoseWithAnUnusableRecord) {
+  const auto name = backup_name("prod", test::kNow, 7);
+  const struct {
+    std::string suffix, record, encrypted;
+    bool garbles, is_replaced;
+  } table[] = {
+      {"", "", "", false, true},
+      {".gz", R"({"format": 2, "comp)", "", false, true},
+      {"", "", "", true, false},
+      {"", R"({"format": 99})", "", false, false},
+      {"", "", "the user's own copy", false, false},
+  };
+  for (const auto& row : table) {
+    SCOPED_TRACE(&row - table);
+    reset();
+    ASSERT_TRUE(run().empty());
+    const auto file = name + row.suffix;
+    store(file, kPlainBackup);
+    store(name + ".json", row.record);
+    if (!row.encrypted.empty()) store(file + ".age", row.encrypted);
+    faults_.garbles = row.garbles;
+    const auto left = run();
+    EXPECT_EQ(left.backups, row.is_replaced ? std::vector<std::string>() : std::vector{name});
+    EXPECT_EQ(left.state == PlainFiles::State::kFailed, !row.is_replaced);
+    EXPECT_EQ(read(file), row.is_replaced ? "missing" : kPlainBackup);
+    EXPECT_EQ(read(file + ".age") == kPlainBackup, row.is_replaced);
+  }
 }
 
 TEST_P(EarlierFiles, KeepTheirDamageVisible) {

@@ -84,7 +84,7 @@ Result<std::string> decrypt_and_unpack(Job& job, const Subject& subject,
   if (!granted) return granted.error();
   auto path = directory + "/decrypted.db";
   const auto decrypted = record.compression ? path + record.compression->suffix() : path;
-  auto done = job.wait(decrypt_backup(record, subject.file, decrypted));
+  auto done = decrypt_backup(job, record, subject.file, decrypted);
   if (done && record.compression) {
     done = job.wait(decompress_file(record, decrypted, path));
     std::error_code ignored;
@@ -102,6 +102,7 @@ Result<Verification> verify_encrypted(Job& job, Subject subject, const etcd::Cre
     const auto same = check_encrypted_file(record, subject.file);
     return same ? record.verification : judge_storage_error(same.error());
   }
+  if (const auto key = open_age_key(job); !key) return key.error();
   // The directory of the backups must not get decrypted data.
   const auto scratch = job.make_local_scratch();
   if (!scratch) return not_verified(scratch.error().message);

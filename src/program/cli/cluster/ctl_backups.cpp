@@ -100,7 +100,7 @@ Result<snapshot::MappedFile> map_encrypted_values(const std::string& path) {
   plain->hide();
   backup::Job job({.stop = &Interrupt::stop(), .has_timeout = false});
   const auto done =
-      job.wait(backup::decrypt_backup({.encryption = backup::Encryption()}, path, plain->path()));
+      backup::decrypt_backup(job, {.encryption = backup::Encryption()}, path, plain->path());
   if (!done) return with_context(done.error(), path);
   return snapshot::MappedFile::open(plain->path());
 }
