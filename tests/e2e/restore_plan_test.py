@@ -650,6 +650,7 @@ class Scripts(PlanCase):
         scripts = self.scripts(str(copy))
         refused = subprocess.run([scripts["restore"]], input=b"n\n", capture_output=True, env=self.environment)
         self.assertEqual((refused.returncode, self.values("a")), (2, ["newer"]))
+        self.assertEqual(member.run("ls -A /var/lib/etcd; ls -A /var/tmp"), "member\n", "no copy of the data is left")
         self.finish(scripts["restore"])
         self.assertEqual(self.values("a"), ["new"])
         self.finish(scripts["rollback"])

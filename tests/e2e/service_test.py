@@ -83,6 +83,7 @@ class Service(MonitorCase):
         self.assertRegex(listed, f"{SECRET} +holds a secret")
         for kept in (CONFIG, own.parent, STATE.parent, "/srv/share/backups"):
             self.assertIn(f"  {kept} ", listed)
+        self.assertIn("restore-plan --scripts", listed)
         self.assertTrue(CONFIG.exists() and SECRET.exists() and STATE.exists())
         self.assertIn("not set up", self.service("remove"))
 

@@ -113,11 +113,12 @@ std::string private_download(const std::string& command) {
   return command.empty() ? std::string() : fmt::format("(umask 077 && {})", command);
 }
 
-PlanStep delete_download_step(const std::string& snapshot) {
+PlanStep delete_download_step(const PlanFacts& facts) {
   return {.phase = Phase::kCleanUp,
           .title = "Delete the copy of the backup on this machine",
           .why = "It contains all of the cluster's data and is not encrypted.",
-          .commands = {{.lines = {"rm -f " + shell_word(snapshot)}}}};
+          .commands = {{.lines = {"rm -f " + shell_word(facts.snapshot)}}},
+          .deletes_source = facts.download.empty()};
 }
 
 // etcd reads the data of its own minor release and of the one before.
@@ -557,7 +558,7 @@ Result<RestorePlan> restore_plan(const BackupRecord& backup, const RestorePlanOp
   ETCDMON_TRY(plan.steps, distribution->steps(facts));
   if (distribution->rollback != nullptr) plan.rollback = distribution->rollback(facts);
   if (!facts.download.empty() || options.is_copy) {
-    plan.steps.push_back(delete_download_step(facts.snapshot));
+    plan.steps.push_back(delete_download_step(facts));
     if (!plan.rollback.empty()) plan.rollback.push_back(plan.steps.back());
   }
   return plan;

@@ -86,7 +86,8 @@ struct PlanStep {
   std::string title{};
   std::string why{};  ///< reason, or what to watch for; may be empty
   std::vector<PlanCommands> commands{};
-  bool is_inspection = false;  ///< its commands are a program that a person need not read
+  bool is_inspection = false;   ///< its commands are a program that a person need not read
+  bool deletes_source = false;  ///< it deletes a snapshot that the plan cannot create again
 };
 
 /// What a script compares with the cluster before it stops any member.

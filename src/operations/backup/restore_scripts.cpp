@@ -25,7 +25,7 @@ set -e
 here=$(dirname "$0")
 PATH=$PATH:{program_directory}
 {own_settings}cluster={cluster} found=''
-confirmed='' only_prepare='' may_replace='' doubt='' silence='' step='' phase=''
+confirmed='' only_prepare='' may_replace='' doubt='' silence='' step='' phase='' undecided=''
 for argument; do
   case $argument in
     --yes) confirmed=yes ;;
@@ -48,7 +48,8 @@ on_host() {{
 not_confirmed() {{ say "Not confirmed. $*" >&2; exit 2; }}
 confirm() {{
   step=
-  [ -z "$only_prepare" ] || {{ say '' "All members are prepared. To continue, run $0"; exit 0; }}
+  [ -z "$only_prepare" ] || {{ say '' "All members are prepared. To continue, run $0"{if_only_prepared}; exit 0; }}
+  undecided=yes
   check_target
   say '' ${{found:+"$found"}} "$@"
   if [ -n "$doubt" ] && [ -z "$may_replace" ]; then
@@ -75,7 +76,7 @@ end_phase() {{ [ -z "$phase" ] || echo "$phase $(($(date +%s) - began))" >>"$her
 finish() {{
   code=$?
   unsilence
-  way_back="{way_back}"
+  way_back="{way_back}"{before_switch}
   # A check that could not be made says nothing against the data.
   [ "$phase $code" != 'verify 2' ] || way_back=' It continues with this check.'
   end_phase
@@ -87,6 +88,19 @@ trap 'exit 130' HUP INT TERM
 
 command -v etcd-monitor >/dev/null || fail 'etcd-monitor is not in PATH.'
 )sh";
+
+// The prepared data is not encrypted, so a restore that is called off takes it back. After a switch
+// has begun, the members need it. `set -e` has no effect in a subshell whose status is tested.
+constexpr std::string_view kEndBeforeSwitch = R"sh(
+  if [ ! -e "$here/.switching" ]; then
+    way_back=" {0}"
+    if [ -n "$undecided" ]; then
+      set +e
+      # The terminal may be gone.
+      (say() {{ printf '%s\n' "$@" || true; }}; set -e; discard)
+      [ $? = 0 ] || say '' "Unencrypted copies of the data are left. {0}" >&2
+    fi
+  fi)sh";
 
 // The script decides, since it may be copied to another machine. A container can have the addresses
 // of its host, but does not have its systemctl.
@@ -270,7 +284,7 @@ class ScriptWriter {
                               plan.spares_old_hosts ? "A copy of " : "", options_.cluster)),
         warning_words(plan), left_out_word());
     return start(check_before_restore(plan, options_.cluster),
-                 " To return to the old data, run $here/rollback.sh") +
+                 " To return to the old data, run $here/rollback.sh", script_names(plan).rollback) +
            restore_part(plan, "This restore was rolled back.") + ending;
   }
 
@@ -297,7 +311,8 @@ class ScriptWriter {
         "delete it, run:\" \"  $(word \"$here/clean-up.sh\")\"\n",
         warning_words(plan), left_out_word());
     return start(check_before_rehearsal(plan, real),
-                 " To delete the data from the test hosts, run $here/clean-up.sh") +
+                 " To delete the data from the test hosts, run $here/clean-up.sh",
+                 script_names(plan).rollback) +
            restore_part(plan, "This rehearsal was cleaned up.") + std::string(kQuoteIfNeeded) +
            ending;
   }
@@ -360,7 +375,10 @@ say '' {}
         text_word(ending));
   }
 
-  std::string start(const std::string& check_target, std::string_view way_back) const {
+  // `deleter`: the script that deletes what this one has prepared; empty: it prepares nothing.
+  std::string start(const std::string& check_target, std::string_view way_back,
+                    std::string_view deleter = {}) const {
+    const auto to_delete = fmt::format("To delete the prepared data, run $here/{}", deleter);
     const auto silences =
         !silences_ ? std::string(kNoSilences)
                    : fmt::format(kSilenceFunctions,
@@ -374,7 +392,9 @@ say '' {}
         fmt::arg("cluster", text_word(options_.cluster)), fmt::arg("check_target", check_target),
         fmt::arg("connection", connection_),
         fmt::arg("run_with", options_.run_with.empty() ? "local_or_ssh" : options_.run_with),
-        fmt::arg("silences", silences), fmt::arg("way_back", way_back));
+        fmt::arg("silences", silences), fmt::arg("way_back", way_back),
+        fmt::arg("if_only_prepared", deleter.empty() ? "" : fmt::format(R"( "{}")", to_delete)),
+        fmt::arg("before_switch", deleter.empty() ? "" : fmt::format(kEndBeforeSwitch, to_delete)));
   }
 
   // The alerts of the switch need some seconds to resolve, so a short silence follows.
@@ -393,6 +413,7 @@ say '' {}
   run prepare
   confirm {}
   : >"$here/{}"
+  undecided=
 {}  run switch
   : >"$here/{}"
   run verify
@@ -403,22 +424,26 @@ say '' {}
                        spares_old_hosts_ ? "" : kSilence, files.switched, files.ended);
   }
 
-  // A shell function for each phase.
+  // A shell function for each phase. `discard` is the part of the clean-up after which the script
+  // can begin again.
   std::string functions(std::string_view script, const std::vector<PlanStep>& steps) {
-    constexpr std::pair<Phase, std::string_view> kPhases[] = {{Phase::kPrepare, "prepare"},
-                                                              {Phase::kSwitch, "switch"},
-                                                              {Phase::kVerify, "verify"},
-                                                              {Phase::kCleanUp, "clean_up"}};
-    std::string text;
-    for (const auto& [phase, name] : kPhases) {
-      text += fmt::format("\n{}() {{\n", name);
+    const auto commands_of = [&](Phase phase, bool deletes_source = false) {
+      std::string text;
       for (std::size_t i = 0; i < steps.size(); ++i)
-        if (steps[i].phase == phase)
+        if (steps[i].phase == phase && steps[i].deletes_source == deletes_source)
           text += run_step(fmt::format("{}-{}", script, i + 1), steps[i]);
-      // A shell function must not be empty.
-      if (text.ends_with("() {\n")) text += "  :\n";
-      text += "}\n";
-    }
+      return text;
+    };
+    const std::pair<std::string_view, std::string> bodies[] = {
+        {"prepare", commands_of(Phase::kPrepare)},
+        {"switch", commands_of(Phase::kSwitch)},
+        {"verify", commands_of(Phase::kVerify)},
+        {"discard", commands_of(Phase::kCleanUp)},
+        {"clean_up", "  discard\n" + commands_of(Phase::kCleanUp, true)}};
+    std::string text;
+    // A shell function must not be empty.
+    for (const auto& [name, body] : bodies)
+      text += fmt::format("\n{}() {{\n{}}}\n", name, body.empty() ? "  :\n" : body);
     return text;
   }
 

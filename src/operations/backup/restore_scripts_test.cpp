@@ -50,6 +50,22 @@ TEST(RestoreScripts, HaveEveryLineOfThePlanAndOfItsRollback) {
               testing::ElementsAre("kubeadm", "docker", "statefulset", "systemd", "demo"));
 }
 
+TEST(RestoreScripts, DiscardOnlyWhatTheyCanCreateAgain) {
+  const BackupRecord backup{.name = "prod.db",
+                            .members = {{.name = "m1", .peer_urls = {"http://10.0.0.1:2380"}}}};
+  for (const std::string download : {"", "decrypt it"}) {
+    const auto plan = restore_plan(backup, {.snapshot = "/plan/prod.db",
+                                            .download = download,
+                                            .is_copy = true,
+                                            .data_dir = "/var/lib/etcd"});
+    const auto text = restore_scripts(plan.value(), {}).value().front().text;
+    const auto deletion = text.find("rm -f /plan/prod.db");
+    ASSERT_NE(deletion, std::string::npos);
+    EXPECT_GT(deletion, text.find("\ndiscard() {"));
+    EXPECT_EQ(deletion < text.find("\nclean_up() {"), !download.empty());
+  }
+}
+
 TEST(RestoreScripts, EndWithWhatWasNotRestored) {
   const BackupRecord backup{.members = {{.name = "m1", .peer_urls = {"http://10.0.0.1:2380"}}},
                             .lacks_v2_data = true};

@@ -18,6 +18,7 @@
 #include "backup/restore_choice.hpp"
 #include "backup/restore_plan.hpp"
 #include "backup/snapshot_directory.hpp"
+#include "base/file_error.hpp"
 #include "os/paths.hpp"
 
 namespace etcdmon::backup {
@@ -193,6 +194,24 @@ void add_known_facts(const Extraction& extraction, BackupRecord& record) {
                          .why = "extracted from the change log"};
 }
 
+// A plan may never be run, so it keeps the state as well protected as the backup that it is from.
+// The user's key has just decrypted that backup, and is the script's default.
+Result<void> encrypt_until_restore(Job& job, const BackupRecord& base, RestoreSource& source) {
+  const auto encrypted = source.file + ".age";
+  const auto bytes = source.contents.record.bytes;
+  const auto directory = fs::path(source.file).parent_path().string();
+  if (auto granted = job.grant_space(directory, bytes, bytes); !granted) return granted;
+  ETCDMON_TRY(const auto encryption,
+              job.wait(encrypt_file(base.encryption->recipients, source.file, encrypted)));
+  std::error_code failure;
+  fs::remove(source.file, failure);
+  if (failure) return file_error("deleting", source.file, failure);
+  source.download = fmt::format(R"({{ [ -n "$AGE_KEY_FILE" ] || AGE_KEY_FILE={}; }} && {})",
+                                shell_word(fs::absolute(age_key_file()).string()),
+                                decrypt_command(encryption, encrypted, source.file));
+  return {};
+}
+
 // The state is extracted even without a directory, since the plan needs its hash and its keys.
 Result<RestoreSource> use_extraction(Archive& archive, const Catalogue& catalogue,
                                      const SourceOrder& order, ExtractOrder extract_order) {
@@ -213,7 +232,12 @@ Result<RestoreSource> use_extraction(Archive& archive, const Catalogue& catalogu
                        .backups = catalogue.files().backups,
                        .extraction = describe_extraction(extraction),
                        .doubt = extraction.doubt};
-  if (!order.directory.empty()) return source;
+  if (!order.directory.empty()) {
+    if (!extraction.base.encryption) return source;
+    if (const auto done = encrypt_until_restore(archive.job(), extraction.base, source); !done)
+      return done.error();
+    return source;
+  }
   source.download = order.extract_command(extraction, path);
   auto variables = order.secrets;
   if (extraction.base.encryption) variables.emplace_back("AGE_KEY_FILE");
@@ -395,6 +419,11 @@ Result<FetchedBackup> fetch_best(Archive& archive, const std::string& name, Insp
 
 Result<RestoreSource> find_restore_source(Job& job, const SourceOrder& order) {
   auto source = choose_source(job, order);
+  if (source && source->is_copy && source->download.empty()) {
+    source->notes.emplace_back(
+        "The plan's directory has an unencrypted copy of the data. If you do not restore, delete "
+        "the directory.");
+  }
   // Only now, since the capture was asked to store its changes.
   auto stall = CaptureDirectory(job.options()).read_unstored();
   if (!stall || (!stall->unstored_revision && order.stall)) stall = order.stall;

@@ -55,6 +55,11 @@ KeptRows what_stays(const app::Loaded& loaded) {
   if (!backup.directory.empty())
     rows.push_back(
         {(std::filesystem::path(kStateDirectory) / backup.directory).string(), kBackups});
+  if (!backup.scratch_directory.empty())
+    rows.push_back({(std::filesystem::path(kStateDirectory) / backup.scratch_directory).string(),
+                    "the scratch directory; may hold unencrypted data of etcd"});
+  add_existing("/var/lib/etcd-restores",
+               "links to this member's data directory, which keeps the data from before a restore");
   if (!backup.s3.bucket.empty()) rows.push_back({"the bucket " + backup.s3.bucket, kBackups});
   if (storage.type == store::StorageType::kPostgres)
     rows.push_back({"the schema in PostgreSQL", "history, and the state of a fleet"});
@@ -95,6 +100,12 @@ Result<Exit> remove_service(const Options& /*options*/) {
   if (kept.empty()) return Exit::kOk;
   fmt::print("\nNo data was deleted. These stay, as does the user etcd-monitor:\n{}",
              columns(kept));
+  // The service has no record of them: any user can make a plan, on any machine.
+  fmt::print(
+      "\nRestores can leave unencrypted copies of etcd's data, which this command did not look "
+      "for:\n"
+      "  in the directories of `backup restore-plan --scripts` and `--rehearse`\n"
+      "  on the members, in /var/tmp and in the data directory\n");
   if (!loaded.config_file.empty() && !loaded.issues.empty())
     fmt::print("The configuration has errors, so this list may be incomplete.\n");
   if (was_running && loaded.settings.alerts.heartbeat.enabled)
