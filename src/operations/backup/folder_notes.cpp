@@ -16,7 +16,6 @@ namespace etcdmon::backup {
 
 namespace {
 
-constexpr std::string_view kRetentionNote = "meta/retention.yaml";
 constexpr std::string_view kDeletedNote = "meta/deleted";
 constexpr std::size_t kMaxNotedDeletions = 100;
 
@@ -47,15 +46,10 @@ RetentionValues without_keys_of(const RetentionValues& others, RetentionValues v
 // Returns all values that now apply.
 Result<RetentionValues> apply_retention(Archive& archive, RetentionValues stated,
                                         const RetentionValues& recorded) {
-  const auto inherited = without_keys_of(stated, recorded);
-  if (inherited.empty()) {
-    archive.job().use_retention(archive.job().given_settings());
-    return stated;
-  }
-  stated.insert(inherited.begin(), inherited.end());
-  const auto settings = settings_with(stated);
+  const auto settings = with_recorded_retention(archive.job().given_settings(), recorded);
   if (!settings) return unknown_retention(archive, settings.error());
   archive.job().use_retention(*settings);
+  stated.insert(recorded.begin(), recorded.end());
   return stated;
 }
 

@@ -66,6 +66,33 @@ TEST_F(RecordedRetention, NothingExpiresWhileItIsUnusable) {
   }
 }
 
+TEST(AppliedRetention, IsShownWithItsSource) {
+  const FolderRetention two{"a", "/b/a", RetentionValues{{"keep_count", "2"}}};
+  const FolderRetention usual{"b", "/b/b", RetentionValues{{"keep_count", "28"}}};
+  const FolderRetention unread{"c", "/b/c", Error{ErrorCode::kPermissionDenied, "denied"}};
+  const struct {
+    BackupSettings settings;
+    std::vector<FolderRetention> folders;
+    config::Node shown;
+    std::size_t notes;
+  } table[] = {
+      {{}, {}, config::Node::number("28"), 0},
+      {{}, {usual}, config::Node::number("28"), 0},
+      {{}, {two}, config::Node::number("2"), 1},
+      {{}, {two, two}, config::Node::number("2"), 2},
+      {{}, {two, usual, two}, config::Node::null(), 2},
+      {{}, {unread}, config::Node::number("28"), 1},
+      {{.keep_count = 40}, {two}, config::Node::number("40"), 0},
+  };
+  for (const auto& row : table) {
+    SCOPED_TRACE(&row - table);
+    auto dumped = config::dump(row.settings);
+    EXPECT_EQ(show_applied_retention(row.settings, row.folders, dumped).size(), row.notes);
+    EXPECT_EQ(dumped.find("keep_count")->kind, row.shown.kind);
+    EXPECT_EQ(dumped.find("keep_count")->text, row.shown.text);
+  }
+}
+
 TEST(StatedRetention, IsAllThatAChildProcessGets) {
   const BackupSettings settings{.keep_count = 60,
                                 .stated_keys = {"keep_count", "changes.keep_for"}};

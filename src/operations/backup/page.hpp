@@ -8,6 +8,7 @@
 
 #include "backup/changes/status.hpp"
 #include "backup/record.hpp"
+#include "backup/recorded_retention.hpp"
 #include "backup/volume.hpp"
 #include "model/cluster_view.hpp"
 
@@ -36,6 +37,8 @@ struct BackupsPage {
   std::set<std::string> deleted{};  ///< see read_deleted_backups()
   /// A clause: what could not be read, so that `backups` may lack some. Empty: it is complete.
   std::string unread{};
+  /// The limits that apply although the settings do not state them.
+  RetentionValues recorded_retention{};
 
   // Of a running monitor.
   std::optional<WallTime> next{};  ///< when the next backup is due

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/printable_text.hpp"
 #include "config/describe.hpp"
 #include "config/loader.hpp"
 #include "config/yaml.hpp"
@@ -32,6 +33,22 @@ RetentionValues retention_in(const config::Node& root) {
     if (value != nullptr && value->kind != config::Node::Kind::kNull) values[key] = value->text;
   }
   return values;
+}
+
+// `dumped` has all keys.
+config::Node& node_of(config::Node& dumped, std::string_view key) {
+  const auto [section, name] = locate_key(dumped, key);
+  return *std::ranges::find(section->children, name, &config::Node::key);
+}
+
+Result<BackupSettings> settings_with(const RetentionValues& values) {
+  BackupSettings settings;
+  config::Loader loader(settings, config::read_file);
+  loader.apply_yaml(to_yaml_text(values), "retention");
+  loader.check();
+  if (loader.issues().empty()) return settings;
+  const auto& issue = loader.issues().front();
+  return Error{ErrorCode::kInvalidArgument, fmt::format("{}: {}", issue.path, issue.message)};
 }
 
 }  // namespace
@@ -74,14 +91,46 @@ Result<RetentionValues> parse_retention(std::string_view text) {
   return values;
 }
 
-Result<BackupSettings> settings_with(const RetentionValues& values) {
-  BackupSettings settings;
-  config::Loader loader(settings, config::read_file);
-  loader.apply_yaml(to_yaml_text(values), "retention");
-  loader.check();
-  if (loader.issues().empty()) return settings;
-  const auto& issue = loader.issues().front();
-  return Error{ErrorCode::kInvalidArgument, fmt::format("{}: {}", issue.path, issue.message)};
+Result<BackupSettings> with_recorded_retention(BackupSettings settings,
+                                               const RetentionValues& recorded) {
+  auto all = stated_retention(settings);
+  const auto stated = all.size();
+  all.insert(recorded.begin(), recorded.end());
+  if (all.size() == stated) return settings;
+  ETCDMON_TRY(const auto limits, settings_with(all));
+  settings.take_retention_from(limits);
+  return settings;
+}
+
+std::vector<std::string> show_applied_retention(const BackupSettings& settings,
+                                                std::span<const FolderRetention> folders,
+                                                config::Node& dumped) {
+  auto configured = retention_in(dumped);
+  std::vector<std::string> notes;
+  bool is_first = true;
+  for (const auto& [cluster, location, recorded] : folders) {
+    const auto applied = recorded ? with_recorded_retention(settings, *recorded) : recorded.error();
+    if (!applied) {
+      notes.push_back(printable_line(
+          fmt::format("the retention of {} is unknown: {}", cluster, applied.error().message)));
+      continue;
+    }
+    auto own = config::dump(*applied);
+    for (const auto key : kRetentionKeys) {
+      auto& shown = node_of(dumped, key);
+      if (is_first) shown = node_of(own, key);
+      if (shown != node_of(own, key)) shown = {.key = shown.key};
+    }
+    is_first = false;
+    auto changed = retention_in(own);
+    std::erase_if(changed, [&](const auto& each) { return configured[each.first] == each.second; });
+    if (changed.empty()) continue;
+    notes.push_back(printable_line(
+        fmt::format("the backups of {} use {{{}}}, as recorded in {}/{}; to change a limit, set it "
+                    "under `backup`",
+                    cluster, describe_retention(changed), location, kRetentionNote)));
+  }
+  return notes;
 }
 
 std::string describe_retention(const RetentionValues& values) {

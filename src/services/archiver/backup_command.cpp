@@ -97,6 +97,16 @@ Result<std::vector<backup::BackupRecord>> records_in(const std::string& page) {
   return records;
 }
 
+backup::RetentionValues recorded_retention_in(const std::string& text) {
+  const auto recorded = nlohmann::json::parse(text).value("recorded_retention", nlohmann::json());
+  backup::RetentionValues values;
+  for (const auto key : backup::kRetentionKeys) {
+    const auto value = recorded.find(std::string(key));
+    if (value != recorded.end() && value->is_string()) values[key] = value->get<std::string>();
+  }
+  return values;
+}
+
 void read_storage_facts(const std::string& text, backup::BackupsPage& page) {
   const auto json = nlohmann::json::parse(text);
   const auto earlier = std::exchange(page.location, json.value("location", std::string()));
@@ -112,6 +122,7 @@ void read_storage_facts(const std::string& text, backup::BackupsPage& page) {
         .keeps_deleted = disk.value("keeps_deleted", false)};
   }
   page.deleted = json.value("deleted", std::set<std::string>());
+  page.recorded_retention = recorded_retention_in(text);
   const auto unread = json.value("unread", nlohmann::json());
   page.unread = unread.is_string() ? unread.get<std::string>() : std::string();
   page.changes = backup::parse_change_log_status(json.value("changes", nlohmann::json()).dump())

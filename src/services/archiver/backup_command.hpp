@@ -47,5 +47,7 @@ Task<Result<BackupOutput>> finish_backup_command(std::shared_ptr<async::Subproce
 Result<std::vector<backup::BackupRecord>> records_in(const std::string& page);
 /// Sets the location, the disk and the change log. Requires a text that records_in() accepts.
 void read_storage_facts(const std::string& text, backup::BackupsPage& page);
+/// The same text, of which the API has a copy.
+backup::RetentionValues recorded_retention_in(const std::string& text);
 
 }  // namespace etcdmon::archiver

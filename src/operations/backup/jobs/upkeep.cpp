@@ -91,10 +91,11 @@ Result<BackupsPage> read_page(Archive& archive) {
   const auto& settings = archive.job().settings();
   const auto& backups = listing.catalogue.files().backups;
   std::set<std::string> deleted;
+  Result<RetentionValues> recorded;
   if (!backups.empty()) {
     deleted = read_deleted_backups(archive);
-    if (const auto known = use_recorded_retention(archive); !known)
-      archive.job().warn(known.error().message);
+    recorded = use_recorded_retention(archive);
+    if (!recorded) archive.job().warn(recorded.error().message);
   }
   auto log = status_of(listing.catalogue.coverage(), backups, settings.changes);
   log.other_clusters = other_clusters_in(listing.catalogue);
@@ -115,7 +116,8 @@ Result<BackupsPage> read_page(Archive& archive) {
                      .changes = std::move(log),
                      .volume = std::move(volume),
                      .deleted = std::move(deleted),
-                     .unread = archive.describe_unreadable_records()};
+                     .unread = archive.describe_unreadable_records(),
+                     .recorded_retention = recorded.value_or(RetentionValues())};
 }
 
 Result<Deletion> delete_expired(Archive& archive, WallTime now, const Uptime& uptime) {

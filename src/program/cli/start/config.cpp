@@ -1,5 +1,6 @@
 // `config`: creates, checks, prints and documents the configuration.
 #include <algorithm>
+#include <chrono>
 #include <cstdio>
 #include <iterator>
 
@@ -10,6 +11,7 @@
 #include "app/settings_reference.hpp"
 #include "backup/archive.hpp"
 #include "backup/changes/room.hpp"
+#include "backup/folder_notes.hpp"
 #include "cli/command/service_file.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/print_json.hpp"
@@ -21,25 +23,55 @@ namespace etcdmon::cli {
 
 namespace {
 
+constexpr std::chrono::seconds kFolderTimeout{5};
+
 struct ConfigOptions : PrintOptions {
   SettingsFlags all{*this, {kAllSettings}};
 };
 
-// A bucket is not asked, so its sentence has only the rule.
-Words change_log_notes(const app::Settings& settings) {
+backup::FolderRetention read_folder_retention(backup::Archive& archive) {
+  return {archive.job().cluster(), archive.location(), backup::use_recorded_retention(archive)};
+}
+
+// A bucket is not asked, so its sentences have only the rules.
+Words backup_notes(const app::Settings& settings) {
   Words notes;
   const auto& options = settings.backup;
-  if (!options.logs_changes()) return notes;
+  std::vector<backup::FolderRetention> folders;
   for (const auto& cluster : settings.clusters) {
+    backup::Job job({.settings = options, .cluster = cluster.name});
     std::vector<backup::BackupRecord> backups;
     if (!options.directory.empty()) {
-      backup::Job job({.settings = options, .cluster = cluster.name});
-      backups = backup::Archive::open(job)->list_backups().value_or(backups);
+      auto archive = backup::Archive::open(job).value();
+      backups = archive.list_backups().value_or(backups);
+      folders.push_back(read_folder_retention(archive));
     }
+    if (!options.logs_changes()) continue;
     notes.push_back(fmt::format("the change log of {} may take {}; see `backup.changes`",
-                                cluster.name, describe_room(options, backups)));
+                                cluster.name, describe_room(job.settings(), backups)));
   }
+  auto dumped = config::dump(options);
+  std::ranges::move(show_applied_retention(options, folders, dumped), std::back_inserter(notes));
+  if (!options.s3.bucket.empty())
+    notes.emplace_back("the bucket may have recorded other limits; `config show` asks it");
   return notes;
+}
+
+std::vector<backup::FolderRetention> ask_folders(const app::Settings& settings) {
+  std::vector<backup::FolderRetention> folders;
+  for (const auto& cluster : settings.clusters) {
+    backup::Job job({.settings = settings.backup, .cluster = cluster.name});
+    job.restart_timeout(kFolderTimeout);
+    auto archive = backup::Archive::open(job, {.attempts = 1});
+    if (!archive) break;
+    auto& recorded = folders.emplace_back(read_folder_retention(*archive)).recorded;
+    if (recorded || recorded.error().code != ErrorCode::kDeadlineExceeded) continue;
+    // The others are in the same place.
+    folders.back().cluster = "the backups";
+    recorded.error().message = archive->location() + " has not responded";
+    break;
+  }
+  return folders;
 }
 
 // Also reads the files that the settings refer to, as the monitor does at start and later.
@@ -60,7 +92,7 @@ Result<Exit> check_settings(const ConfigOptions& options) {
   if (const auto empty = app::empty_file_issue(loaded)) errors.push_back(config::to_string(*empty));
   std::ranges::move(service_errors(loaded.settings), std::back_inserter(errors));
   std::ranges::move(backup_errors(loaded.settings), std::back_inserter(errors));
-  auto notes = change_log_notes(loaded.settings);
+  auto notes = backup_notes(loaded.settings);
   if (loaded.settings.api.auth.enabled)
     notes.push_back("with logins, Prometheus needs a token: " + scrape_fix(loaded.settings));
   if (options.output.is_json()) {
@@ -89,8 +121,14 @@ Result<Exit> show_settings(const ConfigOptions& options) {
   if (has_only_service_file(options.given, options.start.request.environment))
     print_warning("these are the defaults; for the service's configuration, add --config={}",
                   app::kServiceConfigFile);
-  const auto all = config::dump(options.settings());
+  const auto& settings = options.settings();
+  auto all = config::dump(settings);
+  const auto notes =
+      show_applied_retention(settings.backup, ask_folders(settings),
+                             *std::ranges::find(all.children, "backup", &config::Node::key));
   fmt::print("{}", options.output.is_json() ? config::to_json(all) + "\n" : config::to_yaml(all));
+  std::fflush(stdout);
+  for (const auto& note : notes) fmt::print(stderr, "note: {}\n", note);
   return Exit::kOk;
 }
 

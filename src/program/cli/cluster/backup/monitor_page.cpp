@@ -25,6 +25,7 @@ Result<MonitorPage> ask_for_backups(const MonitorClient& monitor, const std::str
   auto records = archiver::records_in(result.document.dump());
   if (!records) return as_failure(records.error());
   page.backups = *std::move(records);
+  page.recorded_retention = archiver::recorded_retention_in(result.document.dump());
   page.changes = backup::parse_change_log_status(answer.changes.document().dump())
                      .value_or(backup::ChangeLogStatus());
   if (const auto& watched = answer.watched) {

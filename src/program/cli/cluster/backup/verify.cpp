@@ -97,7 +97,12 @@ void print_backups(const backup::BackupsPage& page, WallTime now) {
              page.unread.empty() ? "" : "readable ", page.backups.size() == 1 ? "" : "s",
              page.location);
   if (page.backups.empty()) return;
-  fmt::print("  {}\n\n", objectives_text(page, now));
+  fmt::print("  {}\n", objectives_text(page, now));
+  if (!page.recorded_retention.empty()) {
+    fmt::print("  the retention recorded in this folder applies: {}\n",
+               backup::describe_retention(page.recorded_retention));
+  }
+  fmt::print("\n");
   std::vector<std::vector<std::string>> rows{
       {"NAME", "AGE", "SIZE", "REVISION", "KEYS", "VERIFICATION"}};
   const bool has_encrypted = std::ranges::any_of(
