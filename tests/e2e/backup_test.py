@@ -5,16 +5,19 @@ import base64
 import hashlib
 import json
 import os
+import pty
+import select
 import shutil
 import signal
 import subprocess
 import sys
+import termios
 import time
 import unittest
 import urllib.request
 import zipfile
 from pathlib import Path
-from typing import Any, Dict, List, Sequence
+from typing import Any, Dict, List, Sequence, Tuple
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
 from harness import MonitorCase, api_flags, etcds, get_json, wait_for  # noqa: E402
@@ -29,6 +32,28 @@ systemctl() { :; }
 scp() { cp "$1" "${2#*:}"; }
 etcd-monitor() { "$MONITOR" "$@"; }
 """
+
+
+def on_terminal(command: Sequence[str], *answers: str) -> Tuple[int, str, bool]:
+    """Types an answer at each prompt for a passphrase. Returns the exit code, the screen, and whether the echo is on afterwards."""
+    ours, theirs = pty.openpty()
+    shown, typed, end = b"", 0, time.monotonic() + 60
+    with subprocess.Popen(["setsid", "--ctty", *command], stdin=theirs, stdout=theirs, stderr=theirs) as process:
+        while time.monotonic() < end:
+            has_ended = process.poll() is not None
+            if select.select([ours], [], [], 0.02)[0]:
+                shown += os.read(ours, 4096)
+            elif has_ended:
+                break
+            is_hidden = not termios.tcgetattr(theirs)[3] & termios.ECHO
+            if is_hidden and typed < min(len(answers), shown.count(b"passphrase")):
+                os.write(ours, answers[typed].encode())
+                typed += 1
+        process.kill()
+    has_echo = bool(termios.tcgetattr(ours)[3] & termios.ECHO)
+    os.close(ours)
+    os.close(theirs)
+    return process.returncode, shown.decode(errors="replace"), has_echo
 
 
 class BackupCase(MonitorCase):
@@ -302,6 +327,37 @@ class BadDays(BackupCase):
         verification = self.backup_json("verify", code=2)["verification"]
         self.assertEqual((verification["state"], verification["why"]), ("not_verified", "needs etcd 3.9"))
 
+    def test_a_test_restore_without_memory_leaves_the_backup_good(self) -> None:
+        self.start_cluster(1)
+        good = self.backup_json("now")["name"]
+        programs = self.folder / "limited"
+        programs.mkdir()
+        for name in ("etcd", "etcdctl", "etcdutl"):
+            if (real := Path(self.version.etcd).with_name(name)).exists():
+                (programs / name).write_text(f'#!/bin/bash\n[[ $1 == *version ]] || [[ {name} != $LIMITED ]] || ulimit -v $KILOBYTES\nexec {real} "$@"\n')
+                (programs / name).chmod(0o755)
+        self.write_config(verify={"etcd_dir": [str(programs)]})
+        for limited, kilobytes in (("etcd?tl", 3_000_000), ("etcd", 500_000)):
+            done = self.backup("verify", before=["env", f"LIMITED={limited}", f"KILOBYTES={kilobytes}"])
+            self.assertEqual(done.returncode, 2, done.stdout + done.stderr)
+            self.assertRegex(done.stdout, "memory|failed to open database", "the reason, not the end of the stack trace")
+            self.assertEqual(self.backup_json("restore-plan")["backup"]["verification"]["state"], "restored")
+        self.cluster.ctl("put", "a", "1")
+        self.backup_json("now")
+        self.assertIn(good, self.names())
+
+    def test_a_limit_that_was_removed_from_the_configuration_is_shown(self) -> None:
+        self.start_cluster(1)
+        self.write_config(keep_count=2)
+        self.backup_json("now", "--no-verify")
+        self.write_config()
+        shown, checked = (subprocess.run([MONITOR, "config", command, f"--config={self.config}", "-o=json"], capture_output=True, text=True, check=True)
+                          for command in ("show", "check"))
+        self.assertEqual(json.loads(shown.stdout)["backup"]["keep_count"], 2)
+        for text in (shown.stderr, checked.stdout):
+            self.assertIn(f"{self.backups}/meta/retention.yaml", text)
+        self.assertIn("keep_count: 2", self.backup("list").stdout)
+
     def test_members_that_are_down_are_not_called_learners(self) -> None:
         self.start_cluster(1)
         self.cluster.kill("m1")
@@ -509,6 +565,57 @@ class Encryption(BackupCase):
                 self.assertIn(says, done.stdout + done.stderr)
                 self.assertEqual(self.backup_json("list")["backups"][0]["verification"]["state"], "restored")
         self.assert_no_clear_text()
+
+    def store_changes(self, *recipients: str) -> None:
+        """A backup, and a file of the change log for each of the revisions 3 and 4."""
+        self.write_config(scratch_directory=str(self.folder / "scratch"), changes={"interval": "1s"},
+                          encryption={"enabled": True, "recipients": [self.recipient, *recipients]})
+        self.start_monitor()
+        self.wait("a verified backup", lambda: list(self.backups.glob("*.db.age")))
+        for revision in (3, 4):
+            self.cluster.ctl("put", "a", f"value {revision}")
+            self.wait("the change", lambda: list(self.backups.glob(f"changes/*-r{revision}-2*")))
+
+    def test_the_passphrase_of_a_key_is_asked_for_once(self) -> None:
+        phrase = "correct horse"
+        ssh_key, age_key = self.folder / "ssh_key", self.folder / "key.age"
+        subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", phrase, "-f", ssh_key], check=True)
+        self.assertEqual(on_terminal(["age", "--passphrase", "--output", str(age_key), str(self.key)], f"{phrase}\n", f"{phrase}\n")[0], 0)
+        self.store_changes(ssh_key.with_suffix(".pub").read_text().strip())
+        self.cluster.ctl("put", "a", "later")
+        self.cluster.ctl("compact", "5")
+        for key in (ssh_key, age_key):
+            with self.subTest(key=key.name):
+                before = key.read_bytes()
+                program = ["env", f"AGE_KEY_FILE={key}", MONITOR]
+                verify = [*program, "backup", "verify", f"--config={self.config}"]
+                get = [*program, "ctl", "get", "a", "--at=r4", f"--config={self.config}"]
+                for command, answer, expected in ((get, f"{phrase}\n", 0), (verify, f"{phrase}\n", 0), (verify, "wrong horse\n", 1), (verify, "\x03", 130)):
+                    code, screen, has_echo = on_terminal(command, answer)
+                    self.assertEqual((code, screen.count("Enter passphrase"), has_echo), (expected, 1, True), screen)
+                    self.assertNotIn("horse", screen)
+                    self.assertEqual("value 4" in screen, command == get)
+                done = subprocess.run(verify, capture_output=True, text=True, timeout=60, start_new_session=True)
+                self.assertEqual(done.returncode, 1, done.stdout + done.stderr)
+                self.assertEqual(key.read_bytes(), before)
+        self.assertEqual(self.backup_json("list")["backups"][0]["verification"]["state"], "restored")
+
+    def test_a_plan_that_is_not_run_keeps_nothing_readable(self) -> None:
+        self.store_changes()
+        plan = self.folder / "plan"
+        done = self.backup("restore-plan", "--rev=4", f"--scripts={plan}", "-w=json", before=["env", f"AGE_KEY_FILE={self.key}"])
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assert_no_clear_text()
+        command = next(line for step in json.loads(done.stdout)["steps"] for part in step["run"] for line in part["commands"] if "age --decrypt" in line)
+        self.assertEqual(self.decrypt(plan, command).returncode, 0)
+        self.assertIn(b"value 4", next(plan.glob("*.db")).read_bytes())
+
+    def test_a_crash_of_age_is_no_damage(self) -> None:
+        self.store_changes()
+        self.replace_age("echo 'fatal error: out of memory' >&2; exit 2")
+        done = self.backup("extract", "--rev=4", f"--file={self.folder}/past.db", before=["env", f"AGE_KEY_FILE={self.key}"])
+        self.assertEqual(done.returncode, 1)
+        self.assertRegex(done.stderr, r"\.age: age: fatal error: out of memory\n$", "no older state is offered instead")
 
     def test_earlier_files_are_encrypted_once_the_key_is_tested(self) -> None:
         def alert() -> Dict[str, Any]:
