@@ -172,17 +172,6 @@ void add_problem(const Problem& problem, MemberDisplay& display) {
   display.problem = describe(problem);
 }
 
-// The alert of a silent member outlives a restart of the monitor, and its assessment does not.
-void date_from_alert(std::string_view member, std::span<const Problem> of_alerts,
-                     MemberDisplay& display) {
-  for (const auto& problem : of_alerts) {
-    const bool is_silence = problem.rule == name_of(model::Check::kMemberUnreachable) ||
-                            problem.rule == name_of(model::Check::kMemberHung);
-    if (is_silence && problem.subject == member && !problem.until && problem.since)
-      display.since = std::min(display.since, problem.since);
-  }
-}
-
 void mark_lag_and_certificate(std::string_view member, std::span<const Problem> of_alerts,
                               MemberDisplay& display) {
   for (const auto& problem : of_alerts) {
@@ -216,8 +205,6 @@ std::vector<MemberDisplay> member_displays(const ClusterView& view,
       display = display_in_service(view, member, measured.values);
       if (const auto problem = worst_problem_on(view, member.name, of_alerts))
         add_problem(*problem, *display);
-    } else if (view.assessment.is_start_unobserved(member.since)) {
-      date_from_alert(member.name, of_alerts, *display);
     }
     display->exceeded = find_exceeded(limits, [&measured](model::Metric metric) {
       return model::value_in(model::Period::kNow, measured, metric);

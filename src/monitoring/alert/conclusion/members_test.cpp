@@ -103,15 +103,6 @@ TEST(MemberDisplay, IsTheMostTellingState) {
          slow_down_disk(c);
        },
        "critical: unreachable 60"},
-      {"down since before a restart of the monitor",
-       [](ClusterState& c) {
-         give_state(c, State::kDown, Reach::kUnreachable);
-         auto& judged = c.view.assessment;
-         judged.first_look.emplace();
-         judged.first_look->since = judged.first_look->until = judged.members[0].since;
-         c.fires("MemberUnreachable", Severity::kCritical, "infra1");
-       },
-       "critical: unreachable 600"},
       {"unhealthy", [](ClusterState& c) { c.view.assessment.members[0].healthy = false; },
        "warning: unhealthy"},
       {"full without an alarm", [](ClusterState& c) { c.has_size(101); }, "warning: over_quota"},
