@@ -37,7 +37,8 @@ Result<void> check_objections(const PreflightResult& preflight, bool force,
   }
   if (messages.objections.empty()) return {};
   return Error{ErrorCode::kFailedPrecondition,
-               "the benchmark was not run; --force runs it despite these objections"};
+               "the benchmark was not run; `etcd-monitor bench --force` runs it despite these "
+               "objections"};
 }
 
 std::string claim_owner() {

@@ -24,6 +24,11 @@ std::string client_limit_reason(const ClientStats& client, std::uint64_t excess)
   return {};
 }
 
+std::string bottleneck_reason(const RunResult& result) {
+  // Late sending is the bottleneck only if it accounts for most of the latency.
+  return client_limit_reason(result.client, result.latency.quantile(0.99).value_or(0) / 2);
+}
+
 double RunResult::throughput() const {
   const auto took = std::chrono::duration<double>(measured).count();
   return took > 0 ? static_cast<double>(succeeded) / took : 0;

@@ -131,4 +131,7 @@ struct RunResult {
   double throughput() const;
 };
 
+/// Why the client, and not the cluster, decided this result; empty: the cluster did.
+std::string bottleneck_reason(const RunResult& result);
+
 }  // namespace etcdmon::bench

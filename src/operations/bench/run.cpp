@@ -465,7 +465,7 @@ class Run {
   void add_client_notes() {
     auto& client = result_.client;
     // search() has already set it from the step that failed.
-    if (result_.steps.empty()) client.limited = client_limit_reason(client);
+    if (result_.steps.empty()) client.limited = bottleneck_reason(result_);
     if (client.stream_limited > 0) {
       result_.notes.push_back(
           fmt::format("{} calls waited because of the member's --max-concurrent-streams: more "

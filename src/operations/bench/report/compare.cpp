@@ -1,6 +1,7 @@
 #include "bench/report/compare.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -70,6 +71,17 @@ ComparedValue compare_value(const Quantity& what, std::span<const ComparedRun> b
   value.interval = ratio_of(samples(before), samples(after), what.middle);
   if (value.interval) value.change = classify(*value.interval, margin, what.more_is_better);
   return value;
+}
+
+// A latency includes the time for which the load generator was late.
+bool lateness_explains(const ComparedValue& latency, std::span<const ComparedRun> before,
+                       std::span<const ComparedRun> after) {
+  // Even an idle machine is a little late.
+  constexpr double kUsualLateness = 5;
+  if (latency.change != Change::kBetter && latency.change != Change::kWorse) return false;
+  const auto slower = latency.change == Change::kWorse ? after : before;
+  return mean_of(slower, &ComparedRun::lateness) >
+         std::max(kUsualLateness, std::abs(latency.after - latency.before));
 }
 
 Change worst_of(const std::vector<ComparedValue>& values) {
@@ -167,8 +179,13 @@ Result<Comparison> compare(std::span<const ComparedRun> before, std::span<const 
       {"throughput", "ops/sec", &Run::throughput, &Run::rates, Average::kMean, true},
       {"P50", "ms", &Run::p50, &Run::p50s, Average::kMedian, false},
       {"P99", "ms", &Run::p99, &Run::p99s, Average::kMedian, false}};
-  for (const auto& quantity : quantities)
-    comparison.values.push_back(compare_value(quantity, before, after, margin));
+  for (const auto& quantity : quantities) {
+    auto& value = comparison.values.emplace_back(compare_value(quantity, before, after, margin));
+    if (quantity.more_is_better || !lateness_explains(value, before, after)) continue;
+    value.change = Change::kUnknown;
+    comparison.remarks.push_back(fmt::format(
+        "the load generator sent operations late enough to explain the change of {}", value.name));
+  }
   const auto limited = [](const Run& run) { return !run.limited.empty(); };
   // Not only of the throughput: operations that were sent late have longer latencies.
   if (std::ranges::any_of(before, limited) || std::ranges::any_of(after, limited)) {

@@ -24,6 +24,7 @@ struct ComparedRun {
   double throughput = 0;  ///< operations a second; latencies are milliseconds
   double p50 = 0;
   double p99 = 0;
+  double lateness = 0;  ///< see ClientStats::lateness_p99
   // One value per complete second.
   TimeSeries rates;
   TimeSeries p50s;

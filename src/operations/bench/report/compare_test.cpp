@@ -121,6 +121,21 @@ TEST(Compare, LimitsOfTheLoadGeneratorGiveNoVerdict) {
   EXPECT_EQ(comparison->change, Change::kUnknown);
 }
 
+TEST(Compare, LatenessOfTheLoadGeneratorCountsOnlyIfItExplainsTheChange) {
+  const auto run_with = [](double p99, double lateness) {
+    auto run = run_of(noise(1'000, 0.02, 0, 60, 1));
+    run.p99 = p99;
+    run.p99s = noise(p99, 0.02, 0, 60, 2);
+    run.lateness = lateness;
+    return run;
+  };
+  EXPECT_EQ(change(run_with(80, 0), run_with(114, 6)), Change::kWorse);
+  EXPECT_EQ(change(run_with(80, 0), run_with(114, 40)), Change::kUnknown);
+  EXPECT_EQ(change(run_with(114, 40), run_with(80, 0)), Change::kUnknown);
+  EXPECT_EQ(change(run_with(80, 39), run_with(114, 0)), Change::kWorse);
+  EXPECT_EQ(change(run_with(114, 0), run_with(114, 40)), Change::kNone);
+}
+
 TEST(Compare, RejectsDifferentWorkloads) {
   const auto before = run_of(noise(1'000, 0.02, 0, 60, 1));
   auto other = before;

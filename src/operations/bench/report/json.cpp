@@ -189,6 +189,7 @@ ComparedRun run_of(const Json& document, std::string name) {
   run.workload = document.at("type").get<std::string>();
   run.open_loop = document.at("open_loop").get<bool>();
   run.limited = document.at("client").at("limited").get<std::string>();
+  run.lateness = value_or(document.at("client"), "lateness_p99_ms", 0.0);
   run.throughput = document.at("throughput").get<double>();
   run.p50 = value_or(document.at("latency"), "p50_ms", 0.0);
   run.p99 = value_or(document.at("latency"), "p99_ms", 0.0);
