@@ -263,6 +263,26 @@ void check_waits(const RuleSettings& settings, const Rule& rule,
         {"for_critical", fmt::format("{} has no critical limit: set `critical`", rule.name)});
 }
 
+// Empty: the limit of this severity can fire.
+std::string order_fault(const Rule& rule, const Tuning& tuning, model::Severity severity) {
+  const auto mild = static_cast<std::size_t>(severity);
+  const auto& limit = tuning.limits[mild];
+  if (!tuning.enabled || !limit) return {};
+  const auto written = [&rule](double value) {
+    return config::Codec<WrittenLimit>::to_node({.value = value, .unit = rule.unit}).text;
+  };
+  for (auto severe = mild + 1; severe < kSeverities; ++severe) {
+    const auto& other = tuning.limits[severe];
+    if (!other || !rule.passes(*limit, *other) || tuning.wait[severe] > tuning.wait[mild]) continue;
+    return fmt::format(
+        "{0} is {1} the {2} limit of {3} ({4}), so it would never apply: change `{2}` too, or set "
+        "it to off",
+        written(*limit), rule.beyond == Rule::Beyond::kAbove ? "above" : "below",
+        model::name_of(static_cast<model::Severity>(severe)), rule.name, written(*other));
+  }
+  return {};
+}
+
 }  // namespace
 
 const Schema& RuleSettings::schema() {
@@ -327,6 +347,38 @@ std::vector<ValidationError> RuleSettings::check() const {
           {"severity", "cannot be combined with limits by severity: remove one of them"});
     }
     check_waits(*this, rule, complaints);
+  }
+  return complaints;
+}
+
+std::vector<ValidationError> check_limit_order(std::span<const RuleSettings> common,
+                                               std::string_view common_key,
+                                               std::span<const RuleSettings> own,
+                                               std::string_view own_key) {
+  std::vector<const RuleSettings*> changes;
+  for (const auto& settings : {common, own}) {
+    for (const auto& change : settings) changes.push_back(&change);
+  }
+  const auto key_of = [&](std::size_t index) {
+    return index < common.size() ? fmt::format("{}[{}]", common_key, index)
+                                 : fmt::format("{}[{}]", own_key, index - common.size());
+  };
+  std::vector<ValidationError> complaints;
+  for (const auto& rule : catalogue()) {
+    auto tuning = rule.tuning;
+    tune(rule, changes, tuning);
+    // A default that the user's limit overtakes is not a mistake, so only written limits count.
+    const auto look = [&](model::Severity severity, auto written) {
+      auto fault = order_fault(rule, tuning, severity);
+      for (auto i = changes.size(); i > 0 && !fault.empty(); --i) {
+        if (!is_named(rule, changes[i - 1]->name) || !(changes[i - 1]->*written)) continue;
+        complaints.push_back(
+            {fmt::format("{}.{}", key_of(i - 1), model::name_of(severity)), std::move(fault)});
+        return;
+      }
+    };
+    look(model::Severity::kInfo, &RuleSettings::info);
+    look(model::Severity::kWarning, &RuleSettings::warning);
   }
   return complaints;
 }

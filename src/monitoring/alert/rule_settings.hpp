@@ -5,6 +5,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "alert/rule.hpp"
@@ -41,6 +42,13 @@ struct RuleSettings {
   static const config::Schema& schema();
   std::vector<config::ValidationError> check() const;
 };
+
+/// The entries of `common` and `own` with a limit that would never apply, because a more severe one
+/// is reached first. The keys begin with `common_key` or `own_key`.
+std::vector<config::ValidationError> check_limit_order(std::span<const RuleSettings> common,
+                                                       std::string_view common_key,
+                                                       std::span<const RuleSettings> own,
+                                                       std::string_view own_key);
 
 /// The catalogue with the changes of `common` and then `own`, followed by the user rules of
 /// `common`, `own` and the rule files. All must have passed their checks. A user rule replaces a

@@ -105,6 +105,47 @@ TEST(RuleWaits, ForCriticalNeedsACriticalAlert) {
   EXPECT_TRUE(with_limit.check().empty());
 }
 
+TEST(LimitOrder, ALimitThatWouldNeverApplyIsRefused) {
+  const auto of = [](double value) { return WrittenLimit{.value = value, .unit = Unit::kPercent}; };
+  const struct {
+    const char* name;
+    std::vector<RuleSettings> common;
+    std::vector<RuleSettings> own;
+    const char* key;
+  } cases[] = {
+      {"both written",
+       {{.name = "FdHigh", .warning = of(70), .critical = of(60)}},
+       {},
+       "common[0].warning"},
+      {"above the default", {}, {{.name = "FdHigh", .warning = of(95)}}, "own[0].warning"},
+      {"info", {{.name = "QuotaSteps", .info = of(80)}}, {}, "common[0].info"},
+      {"a rule that fires below its limit",
+       {{.name = "etcdDatabaseHighFragmentationRatio", .warning = of(20), .critical = of(30)}},
+       {},
+       "common[0].warning"},
+      {"in order", {{.name = "FdHigh", .warning = of(60), .critical = of(70)}}, {}, ""},
+      {"only a default is overtaken", {{.name = "FdHigh", .critical = of(50)}}, {}, ""},
+      {"critical is off",
+       {{.name = "FdHigh", .warning = of(95), .critical = WrittenLimit{.off = true}}},
+       {},
+       ""},
+      {"critical waits longer",
+       {{.name = "FdHigh", .warning = of(95), .wait_critical = 1h}},
+       {},
+       ""},
+      {"critical is raised for all clusters",
+       {{.name = "FdHigh", .critical = of(99)}},
+       {{.name = "FdHigh", .warning = of(95)}},
+       ""},
+  };
+  for (const auto& each : cases) {
+    std::string keys;
+    for (const auto& error : check_limit_order(each.common, "common", each.own, "own"))
+      keys += error.key;
+    EXPECT_EQ(keys, each.key) << each.name;
+  }
+}
+
 TEST(WrittenLimit, IsReadAsItIsShown) {
   using Codec = config::Codec<WrittenLimit>;
   for (const auto* text : {"off", "95%", "10ms", "0.1/s", "1000", "36h"}) {

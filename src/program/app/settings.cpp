@@ -133,6 +133,18 @@ void check_rules(std::vector<ValidationError>& complaints,
   }
 }
 
+// A cluster's limits are combined with the common ones, so neither list can be checked alone.
+void check_limits(std::vector<ValidationError>& complaints, const Settings& settings) {
+  for (std::size_t i = 0; i < settings.clusters.size(); ++i) {
+    for (auto& complaint :
+         alert::check_limit_order(settings.alerts.rules, "alerts.rules", settings.clusters[i].rules,
+                                  fmt::format("clusters[{}].rules", i))) {
+      if (std::ranges::find(complaints, complaint.key, &ValidationError::key) == complaints.end())
+        complaints.push_back(std::move(complaint));
+    }
+  }
+}
+
 }  // namespace
 
 const Schema& ThresholdSettings::schema() {
@@ -450,6 +462,7 @@ const Schema& Settings::schema() {
 
 std::vector<ValidationError> Settings::check() const {
   std::vector<ValidationError> complaints;
+  check_limits(complaints, *this);
   if (fleet.enabled && !os::supports(os::kStandby))
     complaints.push_back({"fleet.enabled", os::refusal(os::kStandby)});
   if (fleet.enabled && storage.type != store::StorageType::kPostgres)
