@@ -173,20 +173,29 @@ std::string describe_commands(const Distribution& run_by, bool uses_placeholder)
   return run_by.note.empty() ? text : fmt::format("{} {}", text, run_by.note);
 }
 
+// The settings below the title are not those of the reader, who may have changed the rule.
+std::string label_defaults(std::string text) {
+  constexpr std::string_view kSettings = "\n\nSeverity: ";
+  const auto at = text.find(kSettings);
+  if (at == std::string::npos || at != text.find('\n')) return text;
+  return text.replace(at, kSettings.size(), "\n\nDefaults: severity ");
+}
+
 }  // namespace
 
 std::string runbook_for(const Runbook& page, const Distribution& run_by,
                         const distribution::Member& member) {
   const CommandTranslator translator(run_by, member);
   if (run_by.name == "systemd" || !translator.has_systemd_command(page.text))
-    return std::string(page.text);
+    return label_defaults(std::string(page.text));
   auto text = run_by.name.empty() ? std::string(page.text) : translate_page(page.text, translator);
   const auto note = describe_commands(run_by, translator.uses_placeholder(text));
   // Below the heading of the first section that has commands.
   const auto heading =
       text.rfind("\n## ", std::min(text.find("\n```"), text.find("\n## What to look at")));
   const auto below = heading == std::string::npos ? text.size() : text.find('\n', heading + 1) + 1;
-  return text.insert(below, note + "\n\n");
+  text.insert(below, note + "\n\n");
+  return label_defaults(std::move(text));
 }
 
 }  // namespace etcdmon::alert

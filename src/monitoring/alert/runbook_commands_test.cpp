@@ -94,5 +94,13 @@ TEST(RunbookCommands, NameTheMemberIfItsNameIsPlain) {
   }
 }
 
+TEST(RunbookCommands, TheSettingsOfARuleAreCalledDefaults) {
+  for (const auto* const run_by : distribution::all()) {
+    EXPECT_THAT(runbook_for(*find_runbook("NoLeader"), *run_by),
+                testing::StartsWith("# NoLeader\n\nDefaults: severity critical"))
+        << run_by->name;
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::alert

@@ -209,9 +209,10 @@ std::vector<Rule> quota_rules() {
                   beyond({kOff, kOff, 95.0}, 10min));
   last_step.ended.text =
       "The database of {cluster} has space again{size}. It was nearly full for {duration}.";
-  auto size = nearly_full("DatabaseSize",
-                          "A database is near the smaller of --max-db-size-mb and its quota.",
-                          beyond({kOff, 80.0, 95.0}, 60s));
+  auto size = nearly_full(
+      "DatabaseSize",
+      "A database is near the smaller of `monitoring.thresholds.max_db_size` and its quota.",
+      beyond({kOff, 80.0, 95.0}, 60s));
   size.measure = &percent_of_limit;
   size.say = &say_near_limit;
   size.chart = only(Metric::kDbSize);

@@ -193,9 +193,10 @@ std::vector<Rule> election_rules() {
       .next = {&find_why_slow},
       .chart = Chart{Metric::kHeartbeatFailureRate}};
 
-  auto hourly = leader_changes<60>("LeaderChanges",
-                                   "More leader changes within an hour than --max-leader-changes.",
-                                   beyond({kOff, 3.0, kOff}, 0s));
+  auto hourly = leader_changes<60>(
+      "LeaderChanges",
+      "More leader changes within an hour than `monitoring.thresholds.max_leader_changes`.",
+      beyond({kOff, 3.0, kOff}, 0s));
   // Needs no time to look back after a restart: the monitor saves the changes.
   hourly.values.flag = [](const Thresholds& thresholds) {
     return static_cast<double>(std::max(0, thresholds.max_leader_changes));

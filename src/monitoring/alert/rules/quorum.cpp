@@ -215,7 +215,7 @@ std::vector<Rule> spare_member_rules() {
                      .caused_by_maintenance = true,
                      .cause = CauseKind::kMember}},
       {.name = "AvailableNodes",
-       .help = "Fewer voters are alive than --min-available-nodes requires.",
+       .help = "Fewer voters are alive than `monitoring.thresholds.min_available_nodes` requires.",
        .tuning = beyond({kOff, kOff, 2.0}, 60s),
        .measure = &required_voters,
        .say = &say_fewer_than_required,

@@ -268,7 +268,7 @@ std::vector<Rule> request_rules() {
        .chart = Chart{Metric::kServerReadP99},
        .relations = {.muted_by = Muted::kWhileMemberIsBusy, .caused_by_repairs = true}},
       {.name = "HighLatency",
-       .help = "Linearizable reads take longer than --max-latency-ms.",
+       .help = "Linearizable reads take longer than `monitoring.thresholds.max_latency`.",
        .tuning = beyond({kOff, 0.1, kOff}, 60s),
        .measure = &median_read,
        .say = &say_slow_reads,

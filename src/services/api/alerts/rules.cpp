@@ -50,6 +50,25 @@ std::chrono::seconds usual_wait(const alert::Tuning& tuning) {
   return tuning.wait[warning];
 }
 
+void write_tuning(JsonWriter& out, const RuleStatus& status, const alert::Tuning& tuning) {
+  const auto& rule = *status.rule->rule;
+  write_seconds(out, "for_seconds", usual_wait(tuning));
+  const auto critical = static_cast<std::size_t>(model::Severity::kCritical);
+  if (status.rule->user || (rule.measures() && !tuning.limits[critical]))
+    out.key("for_critical_seconds").null();
+  else
+    write_seconds(out, "for_critical_seconds", tuning.wait[critical]);
+  write_seconds(out, "keep_firing_for_seconds", tuning.keep);
+  if (!rule.measures()) return;
+  out.key("limits").begin_object();
+  for (const auto severity : kSeverities) {
+    // A limit that follows from the cluster, such as its quorum, replaces the configured one.
+    const auto& limit = tuning.limits[static_cast<std::size_t>(severity)];
+    out.member(model::name_of(severity), limit && status.threshold ? status.threshold : limit);
+  }
+  out.end_object();
+}
+
 void write_rule(JsonWriter& out, const std::string& cluster, const RuleStatus& status) {
   const auto& [rule, tuning, user, tag] = *status.rule;
   out.begin_object().member("cluster", cluster).member("name", rule->name);
@@ -59,25 +78,17 @@ void write_rule(JsonWriter& out, const std::string& cluster, const RuleStatus& s
     out.member("severity", model::name_of(user->severity()));
   } else {
     out.member("help", rule->help);
+    if (tuning.severity) out.member("severity", model::name_of(*tuning.severity));
   }
-  write_seconds(out, "for_seconds", usual_wait(tuning));
-  const auto critical = static_cast<std::size_t>(model::Severity::kCritical);
-  if (user || (rule->measures() && !tuning.limits[critical]))
-    out.key("for_critical_seconds").null();
-  else
-    write_seconds(out, "for_critical_seconds", tuning.wait[critical]);
-  write_seconds(out, "keep_firing_for_seconds", tuning.keep);
+  write_tuning(out, status, tuning);
+  if (!user && tuning != rule->tuning) {
+    out.key("defaults").begin_object();
+    write_tuning(out, status, rule->tuning);
+    out.end_object();
+  }
   out.member("value", status.value).member("threshold", threshold_of(status));
-  if (rule->measures()) {
-    out.key("limits").begin_object();
-    for (const auto severity : kSeverities) {
-      // A limit that follows from the cluster, such as its quorum, replaces the configured one.
-      const auto& limit = tuning.limits[static_cast<std::size_t>(severity)];
-      out.member(model::name_of(severity), limit && status.threshold ? status.threshold : limit);
-    }
-    out.end_object().member("direction",
-                            rule->beyond == alert::Rule::Beyond::kAbove ? "above" : "below");
-  }
+  if (rule->measures())
+    out.member("direction", rule->beyond == alert::Rule::Beyond::kAbove ? "above" : "below");
   out.member_or_null("unit", rest::unit_name(rule->unit));
   out.member_or_null("metric", user ? std::string_view() : rest::metric_of(rule->name));
   out.member_or_null("subject", status.subject);

@@ -80,6 +80,15 @@ TEST_F(RulesTest, ShowsTheStateOfEachRule) {
     "pending": 0, "firing": 0, "has_data": false, "missing": ["size"], "no_data_because": null, "fault": "broken"})"));
 }
 
+TEST_F(RulesTest, AChangedRuleHasItsDefaults) {
+  two_.active[0].tuning.limits[1] = 72.5;
+  const auto rule = json::parse(ask("").body)["rules"][0];
+  EXPECT_EQ(rule["limits"]["warning"], 72.5);
+  EXPECT_EQ(rule["defaults"], json::parse(R"({
+    "for_seconds": 60, "for_critical_seconds": 60, "keep_firing_for_seconds": 60,
+    "limits": {"info": 65, "warning": 75, "critical": 85}})"));
+}
+
 TEST_F(RulesTest, ShowsTheLimitThatFollowsFromTheCluster) {
   EXPECT_EQ(json::parse(ask("?cluster=large").body)["rules"][0]["limits"],
             json::parse(R"({"info": null, "warning": null, "critical": 3})"));
