@@ -17,7 +17,7 @@ timeout 300 npm run unit
 if [ -n "$gate" ]; then
   export NO_SCREENSHOTS=1
   vitest 600 tests/gate tests/manual tests/search tests/ended tests/link tests/forms tests/oidc tests/stored_backups \
-    tests/current tests/input_and_caveats tests/sessions
+    tests/current tests/input_and_caveats tests/sessions tests/alerts_and_runs
   exit
 fi
 # In a network namespace of their own, so that links between members can be cut.

@@ -44,7 +44,7 @@ async function takeHealthyPages(browser) {
   await waitFor(() => api("backups", {}), "a backup starts", 60);
   await sleep(20_000);
   await take(browser, "metrics.png", "c/demo/metrics?from=2m", "Latency", 900);
-  await take(browser, "keys.png", "c/demo/keys?prefix=/shop/", "/shop/carts/", 800);
+  await take(browser, "keys.png", "c/demo/keys?prefix=/shop/", "carts/", 420);
   await take(browser, "backups.png", "c/demo/backups", "Change log", 660);
 }
 

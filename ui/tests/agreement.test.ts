@@ -129,7 +129,7 @@ test("a key that is not UTF-8 opens, and a row that is a remainder says so", asy
   const page = await open("c/prod-eu/keys");
   await page.getByRole("row", { name: "/shop/ other keys" }).waitFor(PATIENT);
   await expectUsable(page, "remainder");
-  await page.getByLabel("Prefix").fill("/shop/odd");
+  await page.getByLabel("Prefix or key").fill("/shop/odd");
   await page.getByRole("button", { name: "Browse" }).click();
   await page.getByRole("button", { name: "base64:" }).click();
   await page.getByText("not a text key").waitFor();
@@ -141,7 +141,7 @@ test("Rules forgives a space, and has its thresholds on a phone", async () => {
   await page.getByText("No rule matches “nothing”.").waitFor();
   await page.getByLabel("Find a rule").fill("slow ");
   await expectUsable(page, "rules");
-  expect(await page.locator(".rules td:nth-child(4):not(:empty)").first().isVisible()).toBe(true);
+  expect(await page.locator(".rules td:nth-child(2):not(:empty)").first().isVisible()).toBe(true);
 });
 
 test("a silence that was ended before its start is cancelled, and listed last", async () => {
@@ -158,7 +158,7 @@ test("a silence that was ended before its start is cancelled, and listed last", 
   await expect
     .poll(() => page.locator(".silences tbody tr").allInnerTexts(), PATIENT)
     .toEqual([
-      expect.stringMatching(/^pending.*next week\s+End silence/s),
+      expect.stringMatching(/^scheduled.*next week\s+End silence/s),
       expect.stringMatching(/^cancelled.*tomorrow\s*$/s),
     ]);
   await expectUsable(page, "silence-cancelled");
@@ -187,15 +187,15 @@ test("an overlap is shown before a maintenance is started, and a cancelled one h
 });
 
 test("the form of “Run again” stays open when a run ends", async () => {
-  const { id } = await world.api(BENCHMARKS, { type: "write", duration: "5m", rate: 10, key_space: 20 });
-  const page = await open(`c/prod-eu/benchmark/${id}`);
-  await page.getByRole("heading", { name: "A benchmark is running." }).waitFor();
-  await page.getByRole("button", { name: "Run again" }).click();
+  await world.api(BENCHMARKS, { type: "write", duration: "1s", rate: 10, key_space: 20 });
+  const page = await open("c/prod-eu/benchmark");
+  await page.getByRole("button", { name: "Run again" }).click(PATIENT);
   await page.getByLabel("Duration").fill("0s");
-  // Until the answers that the page has cached for 10 s are gone.
-  await page.getByText(/, (1[5-9]|[2-5]\d) s: /).waitFor(PATIENT);
+  const { id } = await world.api(BENCHMARKS, { type: "write", duration: "5m", rate: 10, key_space: 20 });
+  // After 15 s, the answers that the page has cached for 10 s are gone.
+  await page.getByText(/Measuring, ([5-9]|1\d) % done/).waitFor(PATIENT);
   await fetch(`${world.monitor.url}/api/v1/${BENCHMARKS}/${id}`, { method: "DELETE" });
-  await page.locator(`a[href$="/benchmark/${id}"]`).waitFor({ state: "attached", ...PATIENT });
+  await page.getByText("The benchmark was cancelled.").waitFor(PATIENT);
   // The second answer comes after the page has drawn the first.
   await page.waitForResponse(`**/${BENCHMARKS}`);
   await page.waitForResponse(`**/${BENCHMARKS}`);

@@ -18,8 +18,9 @@ test.each(WORKLOADS)("the workload %s runs", async (workload) => {
   await page.getByLabel("Workload").selectOption(workload);
   await page.getByLabel("Duration").fill("2s");
   await page.getByRole("button", { name: "Start", exact: true }).click();
-  await page.getByText(`${workload} on prod-eu`).waitFor();
+  await page.locator(".title").getByText(`: ${workload}, `).waitFor();
   await page.getByRole("heading", { name: "operations per second" }).waitFor({ timeout: 45_000 });
+  await page.getByRole("button", { name: "Details and method" }).click();
   await page.getByText(/Of [1-9]\d* operations, [1-9]\d* succeeded(,| and) 0 failed/).waitFor();
   await page.getByText("Latency by percentile").waitFor();
   await saveScreenshot(page, `benchmark-${workload}`);
@@ -30,7 +31,11 @@ test.each(WORKLOADS)("the workload %s runs", async (workload) => {
 test("a run with a large result is listed", async () => {
   const { id } = await world.api(PATH, { ...FIRST_SETTINGS, type: "mixed", duration: "45s", key_space: 100 });
   const { page } = await world.open("/ui/c/prod-eu/benchmark");
-  await page.locator(`a[href$="/benchmark/${id}"]`).waitFor({ timeout: 90_000 });
+  await page.getByRole("heading", { name: "operations per second" }).waitFor({ timeout: 90_000 });
+  // Away from its own page, the figures of a run come from its event.
+  await page.locator(".runs a").last().click();
+  const row = page.locator(".runs tr", { has: page.locator(`a[href$="/benchmark/${id}"]`) });
+  await row.getByText(/\d ms$/).waitFor();
   await page.context().close();
 }, 120_000);
 
@@ -46,9 +51,10 @@ test("an older result opens and can be compared, also after a restart", async ()
   await world.monitor.restart();
   const { page, errors } = await world.open("/ui/c/prod-eu/benchmark");
   await page.locator(`a[href$="/benchmark/${ids[1]}"]`).click();
+  await page.getByRole("button", { name: "Details and method" }).click();
   await page.getByText("Of 31 operations").waitFor();
   await page.getByLabel("Compare with").selectOption(ids[0] ?? "");
-  await page.getByText("Compared with the run from").waitFor();
+  await page.getByText(`with run ${ids[0]}`).waitFor();
   expect(errors()).toEqual([]);
   await page.context().close();
 }, 180_000);

@@ -151,15 +151,16 @@ test("Events stays live after Show more", async () => {
 
 test("keys can be browsed across a compaction, and a value opens on the screen", async () => {
   const { page, errors } = await logIn("ben", "/ui/c/shop/keys?prefix=/carts/");
+  await page.getByText(/Read \d+ s ago from infra1/).waitFor();
+  await page.goto(`${page.url()}&list=`);
   const more = page.getByRole("button", { name: "Show more" });
   await more.waitFor();
-  await page.getByText(/Read from infra1 \d+ s ago/).waitFor();
   await etcd("compaction", { revision: (await etcd("put", put("/other"))).header.revision });
   await more.click();
   await more.waitFor({ state: "detached" });
   for (const width of [1440, 390]) {
     await page.setViewportSize({ width, height: 800 });
-    await page.locator(".key-list tbody").last().scrollIntoViewIfNeeded();
+    await page.locator(".prefix-table tbody").last().scrollIntoViewIfNeeded();
     await page.getByRole("button", { name: "/carts/219" }).click();
     const box = await page.getByText("value of /carts/219").boundingBox();
     expect(box && box.y > 0 && box.y + box.height < 800, `${width} pixels`).toBe(true);
@@ -188,10 +189,11 @@ test("Keys shows that a few keys are gone, and leads to the command that finds t
 
 test("Rules covers all clusters, and the chosen cluster stays chosen", async () => {
   const { page } = await logIn("ben", "/ui/alerts?tab=rules");
-  await page.locator("tr", { hasText: "Always" }).getByText("firing in shop").waitFor();
-  await page.locator("tr", { hasText: "Always" }).getByText("firing in search").waitFor();
+  const firing = page.locator("tbody", { has: page.getByText("Firing", { exact: true }) });
+  await firing.getByText("Always in shop").waitFor();
+  await firing.getByText("Always in search").waitFor();
   const quota = page.locator("tr", { hasText: "QuotaSteps" });
-  expect(await quota.innerText()).toMatch(/\sinactive\s.*\s7 min\s/s);
+  expect(await quota.innerText()).toMatch(/^QuotaSteps\s+A database.*for: 7m/s);
   await page.getByLabel("Find a rule").fill("u");
   await expectUsable(page, "rules-of-all");
 

@@ -30,7 +30,7 @@ test("the first range and its resolution fit a short history", async () => {
   await page.context().close();
 });
 
-test("benchmarks are started, followed, and compared with one of choice", async () => {
+test("benchmarks are started, followed, and compared with the one before", async () => {
   const { page, errors } = await world.open("/ui/c/prod-eu/benchmark");
   for (const button of ["Run a benchmark", "Run again"]) {
     await page.getByRole("button", { name: button }).click();
@@ -40,9 +40,8 @@ test("benchmarks are started, followed, and compared with one of choice", async 
     await page.getByText("Latency by percentile").waitFor({ timeout: 30_000 });
     await page.getByRole("heading", { name: "operations per second" }).waitFor();
   }
-  await page.getByText("grey: 1 previous run with the same load").waitFor();
-  await page.getByLabel("Compare with").selectOption({ index: 1 });
-  await page.getByText("Compared with the run from").waitFor();
+  await page.getByText("blue: run 1").waitFor();
+  await page.getByText("The comparison with run 1 is inconclusive: it needs runs of over 20 s.").waitFor();
   await page.getByRole("cell", { name: "throughput" }).waitFor();
   await saveScreenshot(page, "benchmark");
   expect(errors()).toEqual([]);
@@ -78,20 +77,14 @@ test("a dead member is seen within 3 s, and its alert can be acknowledged and si
   const quorumAtRisk = await page.getByRole("link", { name: "QuorumAtRisk" }).getAttribute("href");
   await page.getByRole("button", { name: "Silence", exact: true }).first().click();
   await page.getByLabel("Reason").fill("maintenance");
-  await page.getByRole("row", { name: /^Firing alerts that match [1-9]/ }).waitFor();
+  await page.getByRole("form", { name: "Silence" }).getByText("infra3").first().waitFor();
   await saveScreenshot(page, "silence");
   expect(await accessibilityFaults(page)).toEqual([]);
-  await page
-    .getByRole("button", { name: /^Silence/ })
-    .last()
-    .click();
+  await page.getByRole("button", { name: /^Silence for/ }).click();
   await page.getByRole("button", { name: "Silences" }).click();
-  // The incident has alerts about the member and about the cluster.
-  await expect.poll(() => page.getByRole("cell", { name: "maintenance" }).count()).toBe(2);
-  for (const ended of [1, 2]) {
-    await page.getByRole("button", { name: "End silence" }).first().click();
-    await expect.poll(() => page.getByRole("cell", { name: "expired" }).count()).toBe(ended);
-  }
+  await expect.poll(() => page.getByRole("cell", { name: "maintenance" }).count()).toBe(1);
+  await page.getByRole("button", { name: "End silence" }).click();
+  await page.getByRole("cell", { name: "ended" }).waitFor();
   expect(errors()).toEqual([]);
 
   await page.goto(new URL(quorumAtRisk ?? "", page.url()).href);

@@ -23,7 +23,7 @@ const SCREENS = [
   ["rules", "/ui/c/prod-eu/alerts?tab=rules", "QuorumLost"],
   ["channels", "/ui/c/prod-eu/alerts?tab=channels", "Send a test"],
   ["events", "/ui/c/prod-eu/events", "Important"],
-  ["keys", "/ui/c/prod-eu/keys", "A value is shown when you open its key."],
+  ["keys", "/ui/c/prod-eu/keys", "Writes over time"],
   ["benchmark", "/ui/c/prod-eu/benchmark", "Run a benchmark"],
   ["backups", "/ui/c/prod-eu/backups", "No usable backup is known."],
   ["repairs", "/ui/c/prod-eu/repairs", "Repairs are off."],

@@ -47,6 +47,7 @@ test("Silence mutes every alert of an incident, and a failed attempt creates non
         ["QuorumLost", ""],
         ["MemberUnreachable", "m2"],
         ["MemberUnreachable", "m3"],
+        ["etcdNoLeader", "m1"],
       ].map(([rule, subject]) => ({ ...first, id: `${rule}${subject}`, rule, subject }) as Alert),
     }));
     await page.route(/api\/v1\/silences/, (route) => {
@@ -69,8 +70,8 @@ test("Silence mutes every alert of an incident, and a failed attempt creates non
   await form.getByRole("button", { name: /^Silence for/ }).click();
   await form.waitFor({ state: "detached" });
   expect(created.sort()).toEqual([
-    'rule=MemberUnreachable cluster=ledger subject=~"m2|m3"',
-    "rule=QuorumLost cluster=ledger",
+    "rule=etcdNoLeader cluster=ledger subject=m1",
+    'rule=~"QuorumLost|MemberUnreachable" cluster=ledger subject=~"|m2|m3"',
   ]);
   await page.context().close();
 });

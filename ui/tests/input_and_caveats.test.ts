@@ -123,24 +123,24 @@ test("a benchmark that its generator limited is not green", async () => {
   );
   await page.getByRole("heading", { name: "The load generator was the bottleneck" }).waitFor();
   await page.getByText("busy 97 % of the time").waitFor();
-  await page.getByText("met", { exact: true }).first().waitFor();
-  expect(await page.locator("main :is(h1, .lines) .sign.ok").count()).toBe(0);
+  await page.getByText("was met.").waitFor();
+  expect(await page.locator("main :is(h1, .runs .selected) .sign.ok").count()).toBe(0);
   await expectUsable(page, "limited-benchmark");
 });
 
 test.each([
-  ["better", 0, "Better than previous runs.", 1],
-  ["cannot say", 0, "The comparison with previous runs is inconclusive.", 0],
+  ["better", 0, "Faster than before.", 1],
+  ["cannot say", 0, "The comparison with earlier runs is inconclusive.", 1],
   ["no difference", 40, "40 operations failed.", 0],
 ])("the headline of a benchmark that is %j with %i failures", async (verdict, failed, text, greens) => {
   const page = await open("/c/prod-eu/benchmark/5", (page) =>
     changeAnswers<Run>(page, "/api/v1/performance/benchmark/5", ({ result }) => ({
       verdict,
-      comparison: { verdict, before: [], values: [], remarks: [] },
+      comparison: { verdict, values: [] },
       result: result && { ...result, failed },
     })),
   );
-  await page.getByRole("heading", { name: text }).waitFor();
+  await page.locator(".title").getByText(text).waitFor();
   expect(await page.locator("h1 .sign.ok").count()).toBe(greens);
 });
 

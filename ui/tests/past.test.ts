@@ -54,6 +54,7 @@ test("the Keys page names the most written prefix, and counts the keys on reques
   await page.getByRole("button", { name: "Count now" }).click();
   await page.getByText("Counted at").waitFor();
   await page.getByRole("heading", { name: /in 301 keys.*\/jobs\/ holds/ }).waitFor();
+  await page.getByRole("button", { name: "Writes over time" }).click();
   await page
     .locator(".write-table tbody tr")
     .first()

@@ -120,7 +120,7 @@ test("an alert is silenced before it fires", async () => {
   await saveScreenshot(page, "new-silence");
   expect(await accessibilityFaults(page)).toEqual([]);
   await page.getByRole("button", { name: "Silence for 4 h" }).click();
-  await page.getByRole("row", { name: /active.*prod-eu.*FsyncSlow.*infra\.\*.*ann.*new disks/ }).waitFor();
+  await page.getByRole("row", { name: /active.*FsyncSlow in prod-eu.*infra\.\*.*ann.*new disks/ }).waitFor();
 });
 
 test("a backup is made on request, and the restore command names its configuration", async () => {

@@ -60,7 +60,7 @@ const SCREENS = [
   ["maintenance-ended", "/ui/maintenance/edge-015", "3.6.12 → 3.6.13"],
   ["all-maintenance", "/ui/maintenance", "Planned work on clusters."],
   ["explained", "/ui/c/prod-eu/events?before=2026-12-20T03:12:04Z", "Most likely cause: the disk of infra3 is slow"],
-  ["benchmarks", "/ui/c/prod-eu/benchmark?against=3", "Compared with the run from"],
+  ["benchmarks", "/ui/c/prod-eu/benchmark?against=3", "Compared with run 3"],
   ["above-limit", "/ui/c/edge-012", "exceeded: warning threshold 2 ms"],
   ["audit", "/ui/audit", "refused (401)"],
   ["monitor", "/ui/settings", "This monitor"],

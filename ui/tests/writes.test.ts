@@ -88,7 +88,7 @@ test("smaller groups and details are unfolded, and a gap has no cell", async () 
 test("the sizes on the Keys page have the rates of the history", async () => {
   const { page } = await open(KEYS);
   const rate = (prefix: string) => () =>
-    page.locator(".prefix-table tr", { hasText: prefix }).locator("td").nth(5).innerText();
+    page.locator(".prefix-table tr", { hasText: prefix }).locator(".by-writes").innerText();
   await expect.poll(rate("/registry/leases/"), POLL).toBe("38.0");
   expect(await rate("/registry/endpointslices/")()).toBe("—");
   await page.context().close();

@@ -5,6 +5,7 @@ import { useManualPage, useTarget } from "../data/manual";
 import { Loading } from "./block";
 import { Link } from "./link";
 import { Markdown } from "./markdown";
+import { ChangedRule } from "./rule_settings";
 
 export function Runbook({ rule, subject }: { rule: string; subject: Subject }) {
   const file = runbookFile(rule);
@@ -19,6 +20,7 @@ export function Runbook({ rule, subject }: { rule: string; subject: Subject }) {
   if (!sections || isLoading) return <Loading />;
   return (
     <>
+      <ChangedRule name={rule} cluster={target?.cluster} />
       <Markdown file={file} tokens={sections} subject={subject} target={target} />
       {target && (
         <p className="note section">

@@ -1,4 +1,4 @@
-// The rows of the alert history. A rule often changes state for every member at once, which is one fact.
+// The rows of the alert history. One fact often changes the alerts of several members or rules.
 import type { Alert } from "../data/types";
 
 export interface Change {
@@ -12,15 +12,31 @@ export interface FoldedChange extends Change {
   alerts: Alert[];
 }
 
+// Rules that report the same fact have different waits.
+const SAME_FACT = 15 * 60_000;
+
+function belongsTo(row: FoldedChange, { what, at, alert }: Change): boolean {
+  const { cluster, rule, severity, summary } = row.alert;
+  if (what !== row.what || alert.cluster !== cluster) return false;
+  if (at === row.at && alert.rule === rule && alert.severity === severity) return true;
+  return alert.summary === summary && Date.parse(row.at) - Date.parse(at) <= SAME_FACT;
+}
+
+/** `changes`: the newest first. A pending alert has not notified anyone, and most never do. */
 export function foldChanges(changes: readonly Change[]): FoldedChange[] {
-  const rows = new Map<string, FoldedChange>();
-  for (const change of changes) {
-    const { what, at, alert } = change;
-    const key = JSON.stringify([at, what, alert.cluster, alert.rule, alert.severity]);
-    const row = rows.get(key) ?? { ...change, alerts: [] };
-    rows.set(key, row);
+  const rows: FoldedChange[] = [];
+  for (const change of changes.filter(({ what }) => what !== "pending")) {
+    const { alert } = change;
+    // What came after a later change of the same alert belongs to another episode.
+    const last = rows.findLastIndex(({ alerts }) => alerts.some(({ id }) => id === alert.id));
+    const row = rows.slice(last + 1).findLast((each) => belongsTo(each, change));
+    if (!row) {
+      rows.push({ ...change, alerts: [alert] });
+      continue;
+    }
     row.alerts.push(alert);
+    row.at = change.at;
     if ((alert.pending_since ?? "") < (row.alert.pending_since ?? "")) row.alert = alert;
   }
-  return [...rows.values()];
+  return rows;
 }

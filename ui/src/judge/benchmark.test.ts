@@ -2,10 +2,13 @@ import { expect, test } from "vitest";
 import {
   bandOf,
   baselineOf,
+  comparisonText,
   countsOf,
   headlineOf,
   latencyCurve,
+  type Progress,
   placeOf,
+  progressOf,
   type Result,
   type Run,
   settingsOf,
@@ -29,7 +32,7 @@ const result = {
   ],
 } as unknown as Result;
 const run = (changes: Partial<Run>): Run =>
-  ({ state: "finished", result, comparison: null, progress: null, error: null, ...changes }) as Run;
+  ({ state: "finished", settings: {}, result, comparison: null, progress: null, error: null, ...changes }) as Run;
 
 test("the slow tail has as much room as the rest", () => {
   expect([0, 0.9, 0.99, 0.9999, 1].map((each) => Math.round(100 * placeOf(each)))).toEqual([0, 25, 50, 100, 100]);
@@ -70,29 +73,41 @@ test("the band lies between the fastest and the slowest run, as far as all have 
   expect(bandOf([])).toEqual([]);
 });
 
+const withP99 = (outcome: string, more = {}) =>
+  run({ result: { ...result, targets: [{ name: "P99", outcome }], ...more } as Result });
+
+test.each<[Run, string | null, string]>([
+  [run({}), null, "Finished."],
+  [withP99("met"), null, "Fast enough."],
+  [withP99("met"), "cannot say", "Fast enough."],
+  [withP99("met"), "better", "Faster than before."],
+  [withP99("met"), "worse", "Slower than before."],
+  [withP99("missed"), "better", "Too slow."],
+  [withP99("not judged"), null, "Finished."],
+  [withP99("met", { failed: 2 }), null, "2 operations failed."],
+  [withP99("met", { client: { limited: "busy" } }), null, "The load generator was the bottleneck."],
+])("headline %#", (given, verdict, text) => {
+  expect(headlineOf(given, verdict)).toEqual([text, "P99 is 35.9 ms at 326 operations per second."]);
+});
+
+test("a cancelled run has no figures in its headline", () => {
+  expect(headlineOf(run({ state: "cancelled" }), null)).toEqual(["The benchmark was cancelled.", ""]);
+});
+
 test.each([
-  [run({}), "326 operations per second.  P99 is 35.9 ms."],
-  ...[
-    ["better", "Better than previous runs."],
-    ["cannot say", "The comparison with previous runs is inconclusive."],
-  ].map(([verdict = "", text]): [Run, string] => [
-    run({ comparison: { before: [], remarks: [], values: [], verdict } }),
-    `326 operations per second. ${text} P99 is 35.9 ms.`,
-  ]),
-  [run({ state: "cancelled" }), "The benchmark was cancelled. "],
-  [
-    run({
-      comparison: {
-        before: [],
-        remarks: [],
-        verdict: "worse",
-        values: [{ name: "P99", unit: "ms", before: 21.4, after: 28.1, low: 1, high: 2, verdict: "worse" }],
-      },
-    }),
-    "Latency is higher than before. P99 went from 21.4 to 28.1 ms.",
-  ],
-])("headline %#", (given, text) => {
-  expect(headlineOf(given).join(" ")).toBe(text);
+  ["worse", 1, "Compared with run 3, P99 went from 21.4 to 28.1 ms."],
+  ["no difference", 1, "There is no significant change from run 3."],
+  ["cannot say", 1, "The comparison with run 3 is inconclusive."],
+  ["cannot say", null, "The comparison with run 3 is inconclusive: it needs runs of over 20 s."],
+])("a comparison that is %j", (verdict, low, text) => {
+  const values = [{ name: "P99", unit: "ms", before: 21.4, after: 28.1, low, high: 2, verdict }];
+  expect(comparisonText({ verdict, values }, "run 3")).toBe(text);
+});
+
+test("the progress never goes back", () => {
+  const phases = ["connecting", "preparing", "warming up", "measuring", "cleaning up"];
+  const done = phases.map((phase) => progressOf({ phase, done: 0.5, rate: 1, p99_ms: null } as Progress).done);
+  expect(done).toEqual([0, 0, 0, 0.5, 1]);
 });
 
 test.each([
@@ -108,11 +123,6 @@ test.each([
     expect(shown.map(({ name }) => name)).toEqual(names);
   },
 );
-
-test("the headline leaves the P99 to its target", () => {
-  const withTarget = run({ result: { ...result, targets: [{ name: "P99" }] } as Result });
-  expect(headlineOf(withTarget).join(" ")).not.toContain("P99");
-});
 
 test.each<[string | null, Record<string, string>, Record<string, string>]>([
   ["range", { ops: "50", value_size: "1KiB" }, { type: "range", ops: "50", value_size: "1KiB" }],

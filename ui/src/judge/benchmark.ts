@@ -45,10 +45,8 @@ export interface ComparedValue {
 }
 
 export interface Comparison {
-  before: string[];
   values: ComparedValue[];
   verdict: string;
-  remarks: string[];
 }
 
 export type Run = BenchmarkSummary & {
@@ -91,41 +89,93 @@ export const settingsText = (settings: Settings) =>
 /** Why the result describes the load generator and not the cluster; empty: it does not. */
 export const limitOf = ({ result }: Run): string => result?.client?.limited ?? "";
 
-const COMPARED: Record<string, string> = {
-  better: "Better than previous runs.",
-  "no difference": "No change from previous runs.",
-  "cannot say": "The comparison with previous runs is inconclusive.",
-};
+/** Targets that the user did not set are only a rule of thumb, except that of the latency. */
+const decisiveTargets = (run: Run) => targetsOf(run).filter(({ name, enforced }) => enforced || name === "P99");
 
-const VERDICTS: Record<string, Tone> = { better: "ok", "no difference": "ok", worse: "warn", "cannot say": "unknown" };
-
-export function toneOf(run: Run): Tone {
-  if (run.state === "failed" || run.state === "aborted" || limitOf(run) || run.result?.failed) return "warn";
-  if (run.state === "running") return "info";
-  return VERDICTS[run.verdict ?? ""] ?? "info";
+export interface Answer {
+  tone: Tone;
+  /** Without a full stop, for the title and for the list of runs. */
+  text: string;
 }
 
-/** "Writes are slower than before." and what supports it. */
-export function headlineOf(run: Run): [string, string] {
-  if (run.state === "running") return ["A benchmark is running.", run.progress?.phase ?? ""];
-  if (run.state !== "finished") return [`The benchmark ${run.state === "failed" ? "failed" : `was ${run.state}`}.`, ""];
-  const worse = run.comparison?.values.find((value) => value.verdict === "worse");
-  if (worse) {
-    const change = `${worse.name} went from ${digits(worse.before)} to ${digits(worse.after)} ${worse.unit}.`;
-    return [
-      worse.name === "throughput" ? "Throughput is lower than before." : "Latency is higher than before.",
-      change,
-    ];
+const STATES = { running: "Running", cancelled: "Cancelled", aborted: "Aborted", failed: "Failed" };
+
+/** Whether the cluster is fast enough, or has become slower. `verdict`: of the comparison. */
+export function answerOf(run: Run, verdict: string | null | undefined): Answer {
+  const { state, result } = run;
+  if (state !== "finished")
+    return { tone: state === "failed" || state === "aborted" ? "warn" : "info", text: STATES[state] };
+  if (result?.failed) return { tone: "warn", text: `${count(result.failed, "operation")} failed` };
+  if (limitOf(run)) return { tone: "warn", text: "The load generator was the bottleneck" };
+  if (verdict === "worse") return { tone: "warn", text: "Slower than before" };
+  const outcomes = decisiveTargets(run).map(({ outcome }) => outcome);
+  if (outcomes.includes("missed")) return { tone: "warn", text: "Too slow" };
+  if (verdict === "better") return { tone: "ok", text: "Faster than before" };
+  const isMet = outcomes.length > 0 && outcomes.every((outcome) => outcome === "met");
+  return isMet ? { tone: "ok", text: "Fast enough" } : { tone: "info", text: "Finished" };
+}
+
+/** "Slower than before." and what was measured. */
+export function headlineOf(run: Run, verdict: string | null | undefined): [string, string] {
+  const { state, result } = run;
+  if (state === "running") return ["A benchmark is running.", ""];
+  if (state !== "finished") return [`The benchmark ${state === "failed" ? "failed" : `was ${state}`}.`, ""];
+  const title = `${answerOf(run, verdict).text}.`;
+  if (!result) return [title, "See Events for the result."];
+  const rate = `${digits(result.throughput)} operations per second.`;
+  return [title, result.latency.p99_ms === null ? rate : `P99 is ${digits(result.latency.p99_ms)} ms at ${rate}`];
+}
+
+/** "The target for P99 (< 100ms) was met." */
+export function targetText(run: Run): string {
+  const dropped = run.result?.client?.dropped;
+  const texts = decisiveTargets(run).map(
+    ({ name, target, outcome }) => `The target for ${name} (${target}) was ${outcome}.`,
+  );
+  return [...texts, ...(dropped ? [`${count(dropped, "operation was", "operations were")} dropped.`] : [])].join(" ");
+}
+
+/** `before`: "run 3" or "earlier runs". */
+export function comparisonText({ values, verdict }: Comparison, before: string): string {
+  const changed = values.find((value) => value.verdict === verdict && ["worse", "better"].includes(verdict));
+  if (changed) {
+    const { name, before: was, after, unit } = changed;
+    return `Compared with ${before}, ${name} went from ${digits(was)} to ${digits(after)} ${unit}.`;
   }
-  if (!run.result) return ["Finished.", "See Events for the result."];
-  const { throughput, latency, failed } = run.result;
-  const isAmongTargets = run.result.targets.some(({ name }) => name === "P99");
-  const p99 = latency.p99_ms === null || isAmongTargets ? "" : ` P99 is ${digits(latency.p99_ms)} ms.`;
-  const rest = limitOf(run)
-    ? "The load generator was the bottleneck, not the cluster."
-    : `${COMPARED[run.comparison?.verdict ?? ""] ?? ""}${p99}`;
-  const failures = failed > 0 ? `${count(failed, "operation")} failed. ` : "";
-  return [`${digits(throughput)} operations per second.`, failures + rest];
+  if (verdict === "no difference") return `There is no significant change from ${before}.`;
+  const isShort = values.some(({ low }) => low === null);
+  return `The comparison with ${before} is ${verdict === "cannot say" ? "inconclusive" : verdict}${isShort ? ": it needs runs of over 20 s" : ""}.`;
+}
+
+/** "write, 200/s, 10 clients, 30s": what tells runs apart. */
+export function loadText({ type, settings }: Pick<Run, "type" | "settings">): string {
+  const { rate, clients, duration, ops, preset } = settings;
+  const pace = Number(rate) > 0 ? `${rate}/s` : !preset && "unlimited rate";
+  const parts = [
+    type,
+    preset && `preset ${preset}`,
+    pace,
+    clients && `${clients} clients`,
+    duration,
+    ops && `${ops} operations`,
+  ];
+  return parts.filter(Boolean).join(", ");
+}
+
+const BEFORE_MEASURING: Record<string, string> = { preparing: "Writing its keys.", "warming up": "Warming up." };
+
+/** Each phase counts from 0, so the bar is that of the measurement. */
+export function progressOf(progress: Progress | null): { done: number; text: string } {
+  if (progress?.phase === "cleaning up") return { done: 1, text: "Measured. Deleting its keys." };
+  if (progress?.phase !== "measuring")
+    return { done: 0, text: BEFORE_MEASURING[progress?.phase ?? ""] ?? "Preparing." };
+  const { done, rate, p99_ms: p99, failed } = progress;
+  const parts = [
+    `${digits(rate)} operations per second`,
+    p99 !== null && `P99 ${digits(p99)} ms`,
+    failed > 0 && `${failed} failed`,
+  ];
+  return { done, text: `Measuring, ${Math.floor(100 * done)} % done: ${parts.filter(Boolean).join(", ")}.` };
 }
 
 /** All operations: those that were dropped are neither successful nor failed. */
@@ -176,11 +226,24 @@ const loadOf = ({ cluster, type, settings }: Run) =>
       .sort(),
   ]);
 
+const isPaced = ({ settings }: Run) => Number(settings.rate) > 0 || "preset" in settings;
+
+/** The complete runs before this one that the monitor can compare it with. */
+export const comparableTo = (run: Run, runs: readonly Run[]): Run[] =>
+  runs.filter(
+    (each) =>
+      each.state === "finished" &&
+      each.result &&
+      each.started_at < run.started_at &&
+      each.type === run.type &&
+      isPaced(each) === isPaced(run),
+  );
+
 /** The last runs before this one that had the same load, the newest first. */
 export function baselineOf(run: Run, runs: readonly Run[]): Run[] {
   const load = loadOf(run);
-  return runs
-    .filter((each) => each.result && each.started_at < run.started_at && loadOf(each) === load)
+  return comparableTo(run, runs)
+    .filter((each) => loadOf(each) === load)
     .sort((a, b) => b.started_at.localeCompare(a.started_at))
     .slice(0, MAX_BASELINE);
 }

@@ -1,9 +1,21 @@
 import { expect, test } from "vitest";
-import type { PrefixHistory } from "../data/types";
-import { changedKeysText, countState, excludedText, largestText, type PrefixRow, sorted } from "./prefixes";
+import type { Prefixes, PrefixHistory } from "../data/types";
+import {
+  changedKeysText,
+  countState,
+  excludedText,
+  largestText,
+  levelsOf,
+  type PrefixRow,
+  read,
+  sorted,
+} from "./prefixes";
 
 const rowOf = (name: string, bytes: number, growth: number | null): PrefixRow => ({
-  key: name,
+  id: name,
+  isNamed: true,
+  writes: null,
+  parts: [],
   prefix: name,
   name,
   keys: 1,
@@ -21,9 +33,10 @@ test.each([
   [[rowOf("/app/", 600, null), rowOf("/b/", 400, null)], "/app/ holds 60 % of the data."],
   [[{ ...rowOf("/a/", 900, null), parts: [rowOf("/a/b/", 700, null)] }], "/a/b/ holds 70 % of the data."],
   [[{ ...rowOf("/a/", 900, null), parts: [rowOf("/a/b/", 300, null)] }], "/a/ holds 90 % of the data."],
+  [[rowOf("x".repeat(300), 900, null)], `${"x".repeat(24)}…${"x".repeat(15)} holds 90 % of the data.`],
   [[rowOf("/app/", 5, null)], "No single prefix stands out."],
   [
-    [rowOf("/app/", 5, null), { ...rowOf("keys without a slash", 990, null), prefix: null }],
+    [rowOf("/app/", 5, null), { ...rowOf("keys without a slash", 990, null), isNamed: false }],
     "The largest group is “keys without a slash”, with 99 % of the data.",
   ],
 ])("the title names only what is really the largest: %#", (rows, text) => {
@@ -57,12 +70,30 @@ test("the size with old revisions is given only if it is known", () => {
 });
 
 test.each([
-  [{}, 850, "The cluster now has 150 fewer keys."],
-  [{}, 1001, "The cluster now has 1 more key."],
-  [{}, 1000, ""],
-  [{}, null, ""],
-  [{ under: "/shop/" }, 850, ""],
-  [{ outdated: "the title says why" }, 10, ""],
-])("a count of 1000 keys with %j, and %j keys now", (changes, present, text) => {
-  expect(changedKeysText({ keys: 1000, under: "", outdated: null, ...changes }, present)).toBe(text);
+  [850, "The cluster now has 150 fewer keys."],
+  [1001, "The cluster now has 1 more key."],
+  [1000, ""],
+  [null, ""],
+])("a count of 1000 keys, and %j keys now", (present, text) => {
+  expect(changedKeysText("cluster", 1000, present)).toBe(text);
+});
+
+test.each([
+  ["/a/", "/a/b/", "b/", false],
+  ["/a/", "/a/b", "b", true],
+  ["/a/", "/a/", "/a/", true],
+  ["/a/b", "/a/bc", "bc", true],
+  ["", "plain", "plain", true],
+])("below %j, %j is called %j, and is a key: %s", (under, prefix, name, isKey) => {
+  const [row] = read({ under, prefixes: [{ prefix, keys: 1, bytes: 1 }] } as Prefixes).rows;
+  expect([row?.name, row?.key !== undefined]).toEqual([name, isKey]);
+});
+
+test.each([
+  ["", []],
+  ["/shop/carts/1", ["/shop/", "/shop/carts/", "/shop/carts/1"]],
+  ["a//b/", ["a/", "a//b/"]],
+  ["/", ["/"]],
+])("the levels of %j", (prefix, levels) => {
+  expect(levelsOf(prefix).map((level) => level.prefix)).toEqual(levels);
 });

@@ -1,7 +1,19 @@
 import { expect, test } from "vitest";
 import type { Alert, Silence } from "../data/types";
 import { minute } from "../text/time";
-import { activeOn, matchersOf, matchText, mutesCritical, silencedText, silencesOf, withLabel } from "./silence";
+import {
+  activeOn,
+  groupSilences,
+  matchersOf,
+  matchText,
+  mutes,
+  mutesCritical,
+  scopeOf,
+  scopeText,
+  silencedText,
+  silencesOf,
+  withLabel,
+} from "./silence";
 import { alertOf } from "./testing";
 
 test.each([
@@ -23,7 +35,7 @@ test.each([
   [["FsyncSlow m1"], ["rule=FsyncSlow cluster=prod subject=m1"]],
   [
     ["QuorumLost", "MemberUnreachable m3", "AvailableNodes", "MemberUnreachable m2"],
-    ['rule=~"QuorumLost|AvailableNodes" cluster=prod', 'rule=MemberUnreachable cluster=prod subject=~"m2|m3"'],
+    ['rule=~"QuorumLost|MemberUnreachable|AvailableNodes" cluster=prod subject=~"|m2|m3"'],
   ],
   [
     ["MemberUnreachable m3", "HighLatency m1"],
@@ -81,4 +93,35 @@ test("the form warns of a critical alert only while its problem lasts", () => {
   expect(mutesCritical(["a"], [alert])).toBe(true);
   expect(mutesCritical(["b"], [alert])).toBe(false);
   expect(mutesCritical(["a"], [{ ...alert, problem_ended_at: "2026-06-01T12:00:00Z" }])).toBe(false);
+});
+
+test.each([
+  [['alertname="FdHigh"', 'cluster="prod"'], "FdHigh in prod", []],
+  [['alertname=~"A|B"', "cluster=prod", 'subject=~"|m2|prod"'], "A and B on m2 in prod", []],
+  [[String.raw`subject=~"a\\.b|c\\|d"`], "Alerts on a.b and c|d in any cluster", []],
+  [['alertname=~"Fsync.*"', 'team="a"'], "Alerts in any cluster", ['rule=~"Fsync.*"', 'team="a"']],
+  [['alertname!="A"', 'subject=""'], "Alerts in any cluster", ['rule!="A"', 'subject=""']],
+])("the matchers %j in words", (matchers, text, others) => {
+  expect([scopeText(scopeOf(matchers)), scopeOf(matchers).others]).toEqual([text, others]);
+});
+
+test.each<[Partial<Silence>, number]>([
+  [{}, 1],
+  [{ starts_at: "10:01" }, 2],
+  [{ comment: "other" }, 2],
+  [{ created_by: "ben" }, 2],
+  [{ state: "expired" }, 2],
+  [{ matchers: ['cluster="test"'] }, 2],
+])("two silences that differ in %j are %i for a person", (changes, number) => {
+  const first = { state: "active", starts_at: "10:00", ends_at: "14:00", matchers: ['cluster="prod"'] } as Silence;
+  expect(groupSilences([first, { ...first, ...changes }])).toHaveLength(number);
+});
+
+test.each([
+  [['alertname="FdHigh"', 'subject=~"|m1"'], true],
+  [['alertname="FdHigh"', 'subject="m2"'], false],
+  [['alertname="FdHigh"', 'team="other"'], false],
+])("a silence with %j mutes a pending alert of m1: %s", (matchers, isMuted) => {
+  const alert = alertOf({ state: "pending", rule: "FdHigh", subject: "m1" });
+  expect(mutes([{ id: "a", state: "active", matchers } as Silence], alert)).toBe(isMuted);
 });

@@ -2,6 +2,7 @@
 import type { Alert, Silence } from "../data/types";
 import { parse, since } from "../text/time";
 import { count, list, UNKNOWN } from "../text/units";
+import { byRank } from "./incidents";
 import { seriousOf } from "./severity";
 
 function matcher(name: string, value: string, operator = "="): string {
@@ -29,23 +30,102 @@ function anyOf(label: Label, values: readonly string[]): string[] {
 }
 
 /**
- * The matchers of each silence that these alerts of one cluster need. One silence for all of their rules and members
- * would also mute other pairs of them, such as the death of a member that is only slow now.
+ * The matchers that these alerts of one cluster need. Usually that is one set. If its rules fire for different members,
+ * one set would also mute other pairs of them, such as the death of a member that is only slow now.
  */
 export function silencesOf(alerts: readonly Pick<Alert, Label>[]): string[][] {
-  const bySubjects = new Map<string, { rules: string[]; subjects: string[] }>();
-  for (const rule of new Set(alerts.map((alert) => alert.rule))) {
-    const subjects = alerts.flatMap((alert) => (alert.rule === rule ? [alert.subject] : [])).sort();
-    const key = JSON.stringify(subjects);
-    bySubjects.set(key, { rules: [...(bySubjects.get(key)?.rules ?? []), rule], subjects });
+  const cluster = alerts[0]?.cluster ?? "";
+  const isMember = (subject: string) => subject !== "" && subject !== cluster;
+  const subjectsOf = (rules: readonly string[]) =>
+    [...new Set(alerts.flatMap(({ rule, subject }) => (rules.includes(rule) ? [subject] : [])))].sort();
+  const byMembers = new Map<string, string[]>();
+  const membersOf = (rule: string) => subjectsOf([rule]).filter(isMember).join("\n");
+  const all = [...new Set(alerts.map((alert) => alert.rule))];
+  for (const rule of all) {
+    // A rule about the whole cluster has no alerts for members, so it can join any set.
+    const key = membersOf(rule) || (all.map(membersOf).find(Boolean) ?? "");
+    byMembers.set(key, [...(byMembers.get(key) ?? []), rule]);
   }
-  const cluster = matchersOf({ cluster: alerts[0]?.cluster ?? "" });
-  return [...bySubjects.values()].map(({ rules, subjects }) => [
+  return [...byMembers.values()].map((rules) => [
     ...anyOf("rule", rules),
-    ...cluster,
-    ...anyOf("subject", subjects),
+    ...matchersOf({ cluster }),
+    ...anyOf("subject", subjectsOf(rules)),
   ]);
 }
+
+/** What a set of matchers selects. An empty list is any value. */
+export interface Scope extends Record<Label, string[]> {
+  /** The matchers that are more than a list of such names. */
+  others: string[];
+}
+
+const LITERAL = String.raw`(?:[^\\^$.*+?()[\]{}|]|\\\W)*`;
+const NAMES = new RegExp(`^${LITERAL}(?:\\|${LITERAL})*$`);
+
+/** The monitor returns `rule` under its name in Alertmanager, `alertname`. */
+export function scopeOf(matchers: readonly string[]): Scope {
+  const scope: Scope = { rule: [], cluster: [], subject: [], others: [] };
+  for (const text of matchers.map((each) => each.replace(/^alertname\b/, "rule"))) {
+    const [, name, operator, written = ""] = /^(rule|cluster|subject)(=~?)(.*)$/s.exec(text) ?? [];
+    const value = written.replace(/^"(.*)"$/s, (_, quoted: string) => quoted.replace(/\\(["\\])/g, "$1"));
+    const names = name === undefined ? undefined : scope[name as Label];
+    if (names?.length !== 0 || value === "" || (operator === "=~" && !NAMES.test(value))) scope.others.push(text);
+    else if (operator === "=") names.push(value);
+    else
+      names.push(
+        ...[...`${value}|`.matchAll(/((?:[^\\|]|\\.)*)\|/g)].map(([, each = ""]) => each.replace(/\\(.)/g, "$1")),
+      );
+  }
+  return scope;
+}
+
+/** "MemberUnreachable and QuorumAtRisk on m3 in prod" */
+export function scopeText({ rule, cluster, subject }: Scope): string {
+  const members = subject.filter((each) => each !== "" && !cluster.includes(each));
+  const on = members.length > 0 ? ` on ${list(members)}` : "";
+  return `${list(rule) || "Alerts"}${on} in ${list(cluster) || "any cluster"}`;
+}
+
+/** False if the scope has matchers that only the monitor can evaluate. */
+const covers = (scope: Scope, alert: Alert) =>
+  scope.others.length === 0 &&
+  (["rule", "cluster", "subject"] as const).every((name) => !scope[name].length || scope[name].includes(alert[name]));
+
+/** Those of `alerts` that silencesOf() made these matchers for, the leading one first. */
+export function coveredBy(silences: readonly string[][], alerts: readonly Alert[]): Alert[] {
+  const scopes = silences.map(scopeOf);
+  return alerts.filter((alert) => scopes.some((scope) => covers(scope, alert))).sort(byRank);
+}
+
+/** One silence for a person: all that one press of Silence has created. */
+export type SilenceGroup = [Silence, ...Silence[]];
+
+export function groupSilences(silences: readonly Silence[]): SilenceGroup[] {
+  const groups = new Map<string, SilenceGroup>();
+  for (const each of silences) {
+    const { state, starts_at, ends_at, created_by, comment, matchers } = each;
+    // The parts are ended one after the other.
+    const end = state === "expired" ? null : ends_at;
+    const key = JSON.stringify([starts_at, end, created_by, comment, scopeOf(matchers).cluster]);
+    groups.set(key, [...(groups.get(key) ?? []), each]);
+  }
+  return [...groups.values()];
+}
+
+/** It names its cluster and its rules, as the silence of a problem does. */
+export const isSpecific = (group: SilenceGroup): boolean =>
+  group.every(({ matchers }) => {
+    const { rule, cluster } = scopeOf(matchers);
+    return rule.length > 0 && cluster.length === 1;
+  });
+
+/** The monitor names the silence of an alert only once it fires. */
+export const mutes = (group: readonly Silence[], alert: Alert) =>
+  group.some(({ id, state, matchers }) =>
+    alert.state === "pending"
+      ? state === "active" && covers(scopeOf(matchers), alert)
+      : alert.muted_by === `silence ${id}`,
+  );
 
 /** Also true if the browser cannot read the matcher: its regular expressions differ from the monitor's. */
 function allowsCluster(text: string, cluster: string): boolean {
@@ -80,7 +160,7 @@ export const activeOn = (cluster: string, silences: readonly Silence[]): Silence
 export function silencedText(alerts: readonly Alert[], silences: readonly Silence[], now: number): string | undefined {
   const serious = seriousOf(alerts);
   const judged = serious.length > 0 ? serious : alerts.filter((alert) => alert.state === "firing");
-  const used = silences.filter(({ id }) => judged.some((alert) => alert.muted_by === `silence ${id}`));
+  const used = silences.filter((silence) => judged.some((alert) => mutes([silence], alert)));
   if (used.length === 0 || judged.some((alert) => !alert.muted_by)) return undefined;
   const people = [...new Set(used.flatMap((silence) => silence.created_by ?? []))];
   const end = Math.min(...used.map((silence) => parse(silence.ends_at) ?? now));

@@ -121,6 +121,12 @@ export function writesBelow(answer: WriteHistory | undefined, prefix: string): n
   return groups.some((each) => each.prefix === null) ? null : sumOf(inner);
 }
 
+/** Null: unknown, because the history lists only the most written keys. */
+export function writesOfKey(answer: WriteHistory | undefined, key: string): number | null {
+  const group = answer?.groups.find(({ prefix }) => prefix !== null && key.startsWith(prefix));
+  return group?.keys.find(({ name }) => `${group.prefix}${name}` === key)?.rates.writes_per_second ?? null;
+}
+
 /** A row's rate in one step of time. */
 export type Step = Cell & { rate: number };
 

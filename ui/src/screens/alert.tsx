@@ -20,6 +20,7 @@ import { useAlertStory, useAlerts, useMembers } from "../data/cluster";
 import { HOUR } from "../data/history";
 import { useNow } from "../data/page";
 import { useRights } from "../data/rights";
+import { useRules } from "../data/rules";
 import { useActiveSilences } from "../data/silences";
 import type { Alert, AlertStory } from "../data/types";
 import { wordsOf } from "../judge/headline";
@@ -29,7 +30,6 @@ import { sentence } from "../text/sentence";
 import { secondsSince, since } from "../text/time";
 import { age } from "../text/units";
 import { AlertChart } from "./alert_chart";
-import { useRules } from "./alerts/rules";
 import { SilenceForm } from "./alerts/silence_form";
 
 const LAST_DAY = { length: 24 * HOUR, end: null };

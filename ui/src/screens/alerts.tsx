@@ -9,6 +9,7 @@ import { usePageTitle } from "../components/title";
 import { useListedAlerts } from "../data/alerts";
 import { useChannels, useClusters, useMembers } from "../data/cluster";
 import { useRights } from "../data/rights";
+import { useRules } from "../data/rules";
 import type { Alert } from "../data/types";
 import { channelsSummary } from "../judge/channel";
 import { byName, nameOf } from "../judge/member";
@@ -18,7 +19,7 @@ import { count } from "../text/units";
 import { Channels } from "./alerts/channels";
 import { AlertHistory } from "./alerts/history";
 import { Now } from "./alerts/now";
-import { Rules, useRules } from "./alerts/rules";
+import { Rules } from "./alerts/rules";
 import { SilenceForm } from "./alerts/silence_form";
 import { Silences } from "./alerts/silences";
 
@@ -60,7 +61,7 @@ export function Alerts({ cluster }: { cluster: string | null }) {
   const answer = useListedAlerts(cluster);
   const alerts = answer.data ?? NO_ALERTS;
   const clusters = useClusters().data?.clusters.map((each) => each.name) ?? [];
-  // For all clusters, the first one supplies the names and usual waits of the rules.
+  // For all clusters, the first one supplies the names of the rules.
   const rules = useRules(cluster ?? clusters[0] ?? null).data?.rules ?? [];
   const [draft, setDraft] = useState<Draft>();
   const members = useMembers(draft ? cluster : null).data?.members ?? [];
@@ -80,13 +81,13 @@ export function Alerts({ cluster }: { cluster: string | null }) {
   };
   return (
     <>
-      <h1 className="hidden">Alerts</h1>
+      {tab !== "rules" && <h1 className="hidden">Alerts</h1>}
       <div className="tools">
         <Pick
           label="List"
           choices={TABS.filter(({ value }) => value !== "channels" || may("read"))}
           value={tab}
-          onPick={(value) => setParameters({ tab: value === "now" ? null : value })}
+          onPick={(value) => setParameters({ tab: value === "now" ? null : value, q: null })}
         />
         {silenced !== undefined && (
           <button type="button" onClick={() => setDraft({ silences: [matchersOf({ cluster: silenced })] })}>
@@ -114,7 +115,7 @@ export function Alerts({ cluster }: { cluster: string | null }) {
           )}
           {tab === "history" && <AlertHistory cluster={cluster} />}
           {tab === "rules" && <Rules clusters={cluster === null ? clusters : [cluster]} alerts={alerts} />}
-          {tab === "silences" && <Silences cluster={cluster} />}
+          {tab === "silences" && <Silences cluster={cluster} alerts={alerts} />}
           {tab === "channels" && (may("read") ? <Channels /> : known && <p className="section">{NO_CHANNELS}</p>)}
         </div>
         {draft && (

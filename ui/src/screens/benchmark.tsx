@@ -1,158 +1,149 @@
-// Benchmarks: start one, follow it, and compare it with earlier ones.
-import { useMemo, useRef } from "react";
+// Benchmarks: whether the cluster is fast enough or has become slower, and how to start another run.
+import { useRef, useState } from "react";
 import { useView } from "../address";
 import { ActionButton, useAction } from "../components/action";
-import { Block, ProblemText } from "../components/block";
+import { Block, ProblemText, Unreadable } from "../components/block";
+import { Figures } from "../components/figures";
+import { Fold } from "../components/fold";
 import { Moment } from "../components/moment";
 import { Sign } from "../components/sign";
 import { usePageTitle } from "../components/title";
 import { change, query } from "../data/client";
 import { MINUTE, resources, useNow, useRefresh, useResource } from "../data/page";
 import { useRights } from "../data/rights";
-import { onMonitor } from "../data/root";
 import {
+  answerOf,
   baselineOf,
-  countsOf,
+  comparableTo,
+  comparisonText,
   FIRST_SETTINGS,
   headlineOf,
   limitOf,
+  loadText,
+  progressOf,
   type Run,
   settingsOf,
-  settingsText,
-  targetsOf,
-  toneOf,
+  targetText,
 } from "../judge/benchmark";
 import { sentence } from "../text/sentence";
-import { parse, since } from "../text/time";
-import { age, digits, percent, UNKNOWN } from "../text/units";
-import { LatencyCurve, Seconds } from "./benchmark/charts";
+import { since } from "../text/time";
+import { LatencyCurve } from "./benchmark/charts";
 import { Comparison } from "./benchmark/comparison";
-import { Against, BENCHMARKS, EarlierRuns, useBenchmarks, useEarlierRuns } from "./benchmark/earlier";
+import { Against, BENCHMARKS, pathOf, Runs, useBenchmarks, useRuns } from "./benchmark/earlier";
+import { Method } from "./benchmark/method";
 import { StartButton } from "./benchmark/start";
 
-const NO_RUNS: readonly Run[] = [];
-
-function Running({ run }: { run: Run }) {
-  const { may } = useRights();
-  const { progress } = run;
+function Cancel({ run }: { run: Run }) {
   const cancel = useAction(async () => {
-    await change("DELETE", `${BENCHMARKS}/${encodeURIComponent(run.id)}`);
+    await change("DELETE", pathOf(run.id));
     resources.refresh(BENCHMARKS);
   });
-  return (
-    <section className="section">
-      <progress max={1} value={progress?.done ?? 0} aria-label="Progress" />
-      <p>
-        {progress
-          ? `${progress.phase}, ${percent(progress.done, 1)}, ${age(progress.elapsed_seconds)}: ${digits(progress.rate)} per second, P99 ${progress.p99_ms === null ? UNKNOWN : digits(progress.p99_ms)} ms, ${progress.failed} failed`
-          : "Preparing."}
-      </p>
-      {may("operate", run.cluster) && (
-        <ActionButton action={cancel} type="button">
-          Cancel the benchmark
-        </ActionButton>
-      )}
-      <ProblemText problem={cancel.problem} />
-    </section>
-  );
-}
-
-function Targets({ run }: { run: Run }) {
-  const targets = targetsOf(run);
-  if (targets.length === 0) return null;
-  const met = limitOf(run) || run.result?.failed ? "info" : "ok";
+  if (!useRights().may("operate", run.cluster)) return null;
   return (
     <>
-      <h2 className={run.comparison ? "section" : undefined}>Targets</h2>
-      <ul className="lines">
-        {targets.map(({ name, measured, target, outcome, why }) => (
-          <li key={name}>
-            <div>
-              <Sign tone={outcome === "met" ? met : outcome === "missed" ? "warn" : "unknown"} />
-              <b>{name}:</b> {measured}
-              <p className="second">
-                Target: {target}. {sentence(why)}
-              </p>
-            </div>
-            <span>{outcome}</span>
-          </li>
-        ))}
-      </ul>
+      <ProblemText problem={cancel.problem} />
+      <ActionButton action={cancel} type="button">
+        Cancel the benchmark
+      </ActionButton>
     </>
   );
 }
 
-/** With the run that the user chose, else with those that the monitor compared it with. */
-function Compared({ run, against }: { run: Run; against: Run | undefined }) {
-  const now = useNow(MINUTE);
-  const path = against && query(`${BENCHMARKS}/${encodeURIComponent(run.id)}`, { against: against.id });
-  const chosen = useResource<Run>(path ?? null);
-  if (!against) return run.comparison && <Comparison comparison={run.comparison} against="previous runs" />;
-  const name = `the run from ${since(parse(against.started_at) ?? 0, now)}`;
+function Running({ run }: { run: Run }) {
+  const { done, text } = progressOf(run.progress);
   return (
-    <Block of={chosen}>{({ comparison }) => comparison && <Comparison comparison={comparison} against={name} />}</Block>
+    <section className="section">
+      <progress max={1} value={done} aria-label="Progress" />
+      <p>{text}</p>
+    </section>
   );
+}
+
+/** With the run that the user chose, else with those that the monitor chose, else with the last one of this load. */
+function useComparison(run: Run, runs: readonly Run[]) {
+  const chosen = useView().parameters.get("against");
+  const choices = run.state === "finished" && run.result ? comparableTo(run, runs) : [];
+  const baseline = baselineOf(run, choices);
+  const against = choices.find(({ id }) => id === chosen) ?? (run.comparison ? undefined : baseline[0]);
+  const { data, problem } = useResource<Run>(against ? query(pathOf(run.id), { against: against.id }) : null);
+  const comparison = against ? data?.comparison : run.comparison;
+  return { choices, baseline, against, comparison, problem };
 }
 
 function RunDetails({ run, cluster }: { run: Run; cluster: string | null }) {
   const now = useNow(MINUTE);
-  const runs = useEarlierRuns(run.cluster);
-  const earlier = runs.data ?? NO_RUNS;
-  const chosen = useView().parameters.get("against");
-  const against = earlier.find((each) => each.id === chosen);
-  const baseline = useMemo(() => baselineOf(run, earlier).flatMap((each) => each.result ?? []), [run, earlier]);
-  const [title, rest] = headlineOf(run);
+  const [showsMethod, setShowsMethod] = useState(false);
+  const runs = useRuns(cluster, run);
+  const own = useRuns(run.cluster, run).data ?? [];
+  const { choices, baseline, against, comparison, problem } = useComparison(run, own);
+  const [title, rest] = headlineOf(run, comparison?.verdict);
   const { result } = run;
-  const how = [`${run.type ?? "mixed"} on ${run.cluster}`, settingsText(run.settings)].filter(Boolean).join(", ");
+  const isFinished = run.state === "finished";
+  const isOtherLoad = against && !baselineOf(run, [against]).length;
   return (
     <>
       <div className="title">
         <div>
           <h1>
-            <Sign tone={toneOf(run)} />
-            {title} <span>{rest}</span>
+            <Sign tone={answerOf(run, comparison?.verdict).tone} />
+            {title}{" "}
+            <span>
+              <Figures text={rest} />
+            </span>
           </h1>
-          <p>
-            {run.scheduled ? "Scheduled run" : "Run"} started at <Moment at={run.started_at} now={now} text={since} />:{" "}
-            {how}.{result ? ` ${countsOf(result)}` : ""}
+          {isFinished && (
+            <p>
+              {limitOf(run) && `${sentence(limitOf(run))} `}
+              {targetText(run)}{" "}
+              {comparison && comparisonText(comparison, against ? `run ${against.id}` : "earlier runs")}
+              {isOtherLoad && " That run had other settings."}
+            </p>
+          )}
+          <p className="note">
+            {run.scheduled ? "Scheduled run" : "Run"} {run.id} on {run.cluster} at{" "}
+            <Moment at={run.started_at} now={now} text={since} />: {loadText(run)}.
           </p>
-          {limitOf(run) && <p>{sentence(limitOf(run))} The cluster may be faster than this result.</p>}
         </div>
         <div className="push">
-          <StartButton cluster={run.cluster} text="Run again" settings={settingsOf(run)} />
-          {result && <Against run={run} earlier={earlier} chosen={against?.id ?? null} />}
-          {result && (
-            <a className="button" href={onMonitor(`${BENCHMARKS}/${encodeURIComponent(run.id)}`)}>
-              JSON
-            </a>
-          )}
+          {run.state === "running" && <Cancel run={run} />}
+          <StartButton
+            cluster={run.cluster}
+            text="Run again"
+            settings={settingsOf(run)}
+            isBusy={run.state === "running"}
+          />
         </div>
       </div>
       {run.error && <pre>{run.error}</pre>}
       {run.state === "running" && <Running run={run} />}
-      <div className="pane">
-        <section>
-          {result && <LatencyCurve result={result} before={baseline} other={against?.result ?? null} />}
+      {result && (
+        <div className={choices.length > 0 || comparison ? "pane" : "section"}>
+          <section>
+            <LatencyCurve result={result} before={against ? [] : baseline} other={against} />
+          </section>
+          <section>
+            <Against choices={choices} chosen={against?.id} hasOwn={run.comparison !== null} />
+            <Unreadable problem={problem} name="The comparison" />
+            {comparison && <Comparison comparison={comparison} />}
+          </section>
+        </div>
+      )}
+      {result && (
+        <section className="section">
+          <Fold open={showsMethod} onToggle={() => setShowsMethod(!showsMethod)}>
+            Details and method
+          </Fold>
+          {showsMethod && <Method run={run} result={result} />}
         </section>
-        <section>
-          <Compared run={run} against={against} />
-          <Targets run={run} />
-          {result?.notes.map((note) => (
-            <p key={note} className="note">
-              {sentence(note)}
-            </p>
-          ))}
-          <h2 className="section">Recent runs</h2>
-          <EarlierRuns cluster={cluster} runs={runs} />
-        </section>
-      </div>
-      {result && result.seconds.length > 1 && <Seconds result={result} />}
+      )}
+      <h2 className="section">Runs</h2>
+      <Runs cluster={cluster} runs={runs} shown={run.id} />
     </>
   );
 }
 
 function NoRun({ cluster }: { cluster: string | null }) {
-  const earlier = useEarlierRuns(cluster);
+  const runs = useRuns(cluster);
   return (
     <>
       <div className="title">
@@ -167,7 +158,7 @@ function NoRun({ cluster }: { cluster: string | null }) {
         </div>
       </div>
       <section className="section">
-        <EarlierRuns cluster={cluster} runs={earlier} />
+        <Runs cluster={cluster} runs={runs} />
       </section>
     </>
   );
@@ -180,7 +171,7 @@ export function Benchmark({ cluster, id }: { cluster: string | null; id: string 
   const newest = [...own].sort((a, b) => b.started_at.localeCompare(a.started_at))[0];
   // The list has only the latest runs.
   const shown = id ?? newest?.id;
-  const path = shown ? `${BENCHMARKS}/${encodeURIComponent(shown)}` : null;
+  const path = shown ? pathOf(shown) : null;
   const answer = useResource<Run>(path, { topics: ["event"] });
   useRefresh(answer.data?.state === "running" ? path : null);
   // While a newer run is loading, the last one stays, and with it a form that is open.

@@ -5,6 +5,7 @@ import { Loading, Unreadable } from "../components/block";
 import { Fold } from "../components/fold";
 import { Link } from "../components/link";
 import { Markdown } from "../components/markdown";
+import { ChangedRule } from "../components/rule_settings";
 import { usePageTitle } from "../components/title";
 import { Problem } from "../data/client";
 import { THIS_MONITOR } from "../data/cluster";
@@ -151,6 +152,7 @@ export function ManualScreen({ view, isPublic }: { view: View; isPublic: boolean
             </p>
           )}
           {isRunbook && only !== undefined && <SubjectChoice subject={subject} target={target} />}
+          {isRunbook && <ChangedRule name={file.replace(/^.*\/|\.md$/g, "")} cluster={target?.cluster} />}
           {problem && <Failure problem={problem} />}
           {!problem && !tokens && <Loading rows={6} />}
           {tokens && <Markdown file={file} tokens={tokens} subject={subject} target={target} />}

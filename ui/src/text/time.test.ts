@@ -11,6 +11,7 @@ test.each([
   [new Date(2026, 11, 14, 22, 50), "Mon 14 Dec, 22:50", "Mon 14 Dec, 22:50"],
   [new Date(2026, 11, 24, 6, 0), "Thu 06:00", "Thu 06:00"],
   [new Date(2027, 0, 2, 6, 0), "Sat 2 Jan, 06:00", "Sat 2 Jan, 06:00"],
+  [new Date(2054, 4, 8, 6, 0), "Fri 8 May 2054, 06:00", "Fri 8 May 2054, 06:00"],
 ])("%s", (time, short, exact) => {
   expect(since(time.getTime(), NOW)).toBe(short);
   expect(moment(time.getTime(), NOW)).toBe(exact);

@@ -62,10 +62,11 @@ export function sameDay(a: number, b: number): boolean {
   return new Date(a).toDateString() === new Date(b).toDateString();
 }
 
-/** "Mon 09:41" this week, else "Mon 14 Dec, 09:41". */
+/** "Mon 09:41" this week, else "Mon 14 Dec, 09:41", with the year if it is over half a year away. */
 function otherDay(time: number, now: number): string {
-  const isNear = Math.abs(now - time) < 6 * DAY_LENGTH;
-  return `${formats.weekday.format(time)}${isNear ? "" : ` ${day(time)},`} ${minute(time)}`;
+  const days = Math.abs(now - time) / DAY_LENGTH;
+  const ofDay = days < 6 ? "" : ` ${days < 183 ? day(time) : date(time)},`;
+  return `${formats.weekday.format(time)}${ofDay} ${minute(time)}`;
 }
 
 /** For lists of events: "14:14:58" today. */

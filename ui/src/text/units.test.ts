@@ -51,6 +51,10 @@ test.each([
   ["0m", undefined],
   ["-1h", undefined],
   ["1,5h", undefined],
+  ["30 minutes", 1800],
+  ["1 hour 30 mins", 5400],
+  ["2 days", 172_800],
+  ["5ms", undefined],
   ["1 month", undefined],
   ["99999999w", undefined],
 ])("the duration %j has %s seconds", (text, seconds) => {

@@ -82,16 +82,18 @@ export function exact(seconds: number | null | undefined): string {
   return `${Math.floor(value / size)} ${unit}${rest > 0 ? ` ${rest} ${of}` : ""}`;
 }
 
-const UNIT_SECONDS: Record<string, number> = { s: 1, m: 60, min: 60, h: 3600, d: 86400, w: 604800 };
-const DURATION_PART = /(\d+(?:\.\d+)?) *(min|[smhdw]) */g;
+const UNIT_SECONDS: Record<string, number> = { s: 1, m: 60, h: 3600, d: 86400, w: 604800 };
+const DURATION_PART = /(\d+(?:\.\d+)?) *((?:second|sec|minute|min|hour|hr|day|week)s?|[smhdw]) */g;
 // The API counts nanoseconds in 64 bits.
 const LONGEST_DURATION = 100 * 365 * 86400;
 
-/** Whole seconds of "1h30m", or of "1 h 30 min" as exact() writes it; undefined: it is no positive duration. */
+/** Whole seconds of "1h30m", "1 h 30 min" or "30 minutes"; undefined: it is no positive duration. */
 export function parseDuration(text: string): number | undefined {
   if (text.replace(DURATION_PART, "").trim() !== "") return undefined;
   const parts = [...text.matchAll(DURATION_PART)];
-  const seconds = Math.round(parts.reduce((sum, [, n, unit = ""]) => sum + Number(n) * (UNIT_SECONDS[unit] ?? 0), 0));
+  const seconds = Math.round(
+    parts.reduce((sum, [, n, unit = ""]) => sum + Number(n) * (UNIT_SECONDS[unit.charAt(0)] ?? 0), 0),
+  );
   return seconds > 0 && seconds <= LONGEST_DURATION ? seconds : undefined;
 }
 

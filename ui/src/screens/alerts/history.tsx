@@ -1,26 +1,30 @@
-// State changes of alerts, the newest first.
-import { Fragment, useMemo } from "react";
+// When alerts fired and resolved, the newest first.
+import { useEffect, useMemo } from "react";
 import { alertAddress } from "../../address";
 import { Link } from "../../components/link";
 import { Moment } from "../../components/moment";
 import { MoreButton, usePages } from "../../components/pages";
 import { Prose } from "../../components/prose";
 import { Rows } from "../../components/rows";
-import { RuleName } from "../../components/rule_name";
 import { Sign, toneOf } from "../../components/sign";
 import { MINUTE, useNow } from "../../data/page";
 import type { Alert } from "../../data/types";
 import { type Change, foldChanges } from "../../judge/alert_history";
+import { bySeverity } from "../../judge/severity";
 
-function Subjects({ alerts }: { alerts: readonly Alert[] }) {
-  return alerts
-    .filter((alert) => alert.subject && alert.subject !== alert.cluster)
-    .sort((a, b) => a.subject.localeCompare(b.subject))
+const WORDS: Record<string, string> = { firing: "Fired", changed: "Changed", resolved: "Resolved" };
+// A page of the API may have few changes besides pending ones.
+const ENOUGH_ROWS = 20;
+const MOST_CHANGES = 1000;
+
+function Tags({ alerts }: { alerts: readonly Alert[] }) {
+  const nameOf = ({ rule, subject, cluster }: Alert) => (subject && subject !== cluster ? `${rule} ${subject}` : rule);
+  return [...alerts]
+    .sort((a, b) => nameOf(a).localeCompare(nameOf(b)))
     .map((alert, index) => (
-      <Fragment key={alert.id}>
-        {index > 0 && ", "}
-        {alerts.length > 1 ? <Link href={alertAddress(alert.id)}>{alert.subject}</Link> : alert.subject}
-      </Fragment>
+      <Link key={alert.id} className="chip" href={alertAddress(alert.id)} data-row={index === 0 || undefined}>
+        {nameOf(alert)}
+      </Link>
     ));
 }
 
@@ -28,43 +32,47 @@ export function AlertHistory({ cluster }: { cluster: string | null }) {
   const now = useNow(MINUTE);
   const pages = usePages<Change>("/api/v1/alerts/history", "history", { cluster });
   const rows = useMemo(() => foldChanges(pages.rows), [pages.rows]);
+  useEffect(() => {
+    if (rows.length < ENOUGH_ROWS && pages.rows.length < MOST_CHANGES) pages.more?.();
+  }, [pages.rows]);
   return (
     <>
-      <table className="history">
-        <thead>
-          <tr>
-            <th>Time</th>
-            <th>Rule</th>
-            {cluster === null && <th>Cluster</th>}
-            <th>Subject</th>
-            <th>What happened</th>
-          </tr>
-        </thead>
-        <Rows rows={rows} columns={5} height={29} keyOf={({ what, at, alert }) => `${at} ${alert.id} ${what}`}>
-          {({ what, at, alert, alerts }) => (
+      {rows.length > 0 && (
+        <table className="history top">
+          <thead>
             <tr>
-              <td>
-                <Moment at={at} now={now} />
-              </td>
-              <td>
-                <Sign tone={what === "resolved" ? "ok" : toneOf(alert.severity)} />
-                <Link href={alertAddress(alert.id)} data-row>
-                  <RuleName name={alert.rule} />
-                </Link>
-              </td>
-              {cluster === null && <td>{alert.cluster}</td>}
-              <td className={alerts.length > 3 ? "wrap" : undefined}>
-                <Subjects alerts={alerts} />
-              </td>
-              <td className="wrap">
-                {what !== "resolved" && `${what}: `}
-                <Prose text={alert.summary} cluster={alert.cluster} />
-              </td>
+              <th>Time</th>
+              <th>Change</th>
+              {cluster === null && <th>Cluster</th>}
+              <th>What happened</th>
+              <th>Alerts</th>
             </tr>
-          )}
-        </Rows>
-      </table>
-      <MoreButton pages={pages} empty="No alert changes in the retention period." />
+          </thead>
+          <Rows rows={rows} columns={5} height={35} keyOf={({ what, at, alert }) => `${at} ${alert.id} ${what}`}>
+            {({ what, at, alert, alerts }) => (
+              <tr>
+                <td>
+                  <Moment at={at} now={now} />
+                </td>
+                <td>
+                  <Sign
+                    tone={what === "resolved" ? "ok" : toneOf([...alerts].sort(bySeverity)[0]?.severity ?? "info")}
+                  />
+                  {WORDS[what] ?? what}
+                </td>
+                {cluster === null && <td>{alert.cluster}</td>}
+                <td className="wrap">
+                  <Prose text={alert.summary} cluster={alert.cluster} />
+                </td>
+                <td className="wrap">
+                  <Tags alerts={alerts} />
+                </td>
+              </tr>
+            )}
+          </Rows>
+        </table>
+      )}
+      <MoreButton pages={{ ...pages, rows }} empty="No alerts fired in the retention period." />
     </>
   );
 }

@@ -15,15 +15,17 @@ import { Sign, toneOf } from "../../components/sign";
 import { useIncidents } from "../../data/incidents";
 import { MINUTE, useNow } from "../../data/page";
 import { useRights } from "../../data/rights";
-import { useSilenced } from "../../data/silences";
+import { useActiveSilences, useSilenced } from "../../data/silences";
 import type { Alert, Headline, Incident, Rule } from "../../data/types";
 import { wordsOf } from "../../judge/headline";
 import { hasEnded, type OpenIncident, openIncidents, pendingOf } from "../../judge/incidents";
 import { informationalOf, notNotifiedOf } from "../../judge/severity";
+import { groupSilences, isSpecific, mutes } from "../../judge/silence";
 import { againstLimit } from "../../judge/values";
 import { currentCause, problemLength } from "../../text/incident";
 import { parse, secondsSince, since } from "../../text/time";
 import { age, count, UNKNOWN } from "../../text/units";
+import { EndSilence } from "./silences";
 
 interface Props {
   cluster: string | null;
@@ -84,7 +86,7 @@ export function Now({ cluster, alerts, rules, selected, onSilence }: Props) {
                   <Pending
                     {...{ alert, onSilence }}
                     related={foldedInto(alert)}
-                    rule={rules.find((rule) => rule.name === alert.rule)}
+                    rule={rules.find((rule) => rule.name === alert.rule && rule.cluster === alert.cluster)}
                   />
                 )}
               </Rows>
@@ -139,7 +141,34 @@ function Words({ headline, href }: { headline: Headline; href: string }) {
   );
 }
 
-const namesOf = (alerts: readonly Alert[]) => [...new Set(alerts.flatMap((alert) => alert.notified ?? []))];
+/** The event stream lists an alert before the list of its cluster says who was notified. */
+function notifiedText(alerts: readonly Alert[]): string {
+  const channels = [...new Set(alerts.flatMap((alert) => alert.notified ?? []))];
+  return channels.join(", ") || (alerts.every((alert) => alert.notified) ? "not sent" : UNKNOWN);
+}
+
+interface SilenceProps {
+  /** Of one problem, the leading one first. */
+  alerts: readonly [Alert, ...Alert[]];
+  canSilence: boolean;
+  onSilence: Props["onSilence"];
+}
+
+function SilenceButtons({ alerts, canSilence, onSilence }: SilenceProps) {
+  const [lead] = alerts;
+  const { cluster } = lead;
+  const groups = groupSilences(useActiveSilences(cluster));
+  // A silence for a whole cluster, or by a pattern, is about more than this problem.
+  const own = groups.filter((group) => isSpecific(group) && alerts.some((alert) => mutes(group, alert))).flat();
+  if (!useRights().may("alert", cluster)) return null;
+  if (!canSilence || (mutes(own, lead) && lead.state === "pending"))
+    return own.length > 0 && <EndSilence parts={own} />;
+  return (
+    <button type="button" className="plain" onClick={() => onSilence(alerts)}>
+      Silence
+    </button>
+  );
+}
 
 /** Who works on it, and for how long no message is sent. */
 function Handling({ incident }: { incident: OpenIncident }) {
@@ -162,12 +191,10 @@ interface RowProps {
 }
 
 function IncidentRows({ incident, related, selected, onSilence }: RowProps) {
-  const { may } = useRights();
   const [open, setOpen] = useState(false);
   const { alerts, headline, known } = incident;
   const [first] = alerts;
   if (!first) return null;
-  const channels = namesOf(alerts);
   const isOver = hasEnded(incident);
   const unacknowledged = isOver || known?.acknowledgement ? [] : alerts.filter((alert) => !alert.acknowledgement);
   const marked = alerts.some((alert) => alert.id === selected) ? "selected" : "";
@@ -188,7 +215,7 @@ function IncidentRows({ incident, related, selected, onSilence }: RowProps) {
           <Words headline={headline} href={known ? incidentAddress(incident.id) : alertAddress(first.id)} />
         </td>
         <td className="num">{length ?? (isOver ? UNKNOWN : <Age since={began} />)}</td>
-        <td className="num">{channels.length > 0 ? channels.join(", ") : "not sent"}</td>
+        <td className="num">{notifiedText(alerts)}</td>
       </tr>
       <tr className={`more ${marked}`}>
         <td />
@@ -203,11 +230,11 @@ function IncidentRows({ incident, related, selected, onSilence }: RowProps) {
           <AcknowledgeButton alerts={unacknowledged} className="plain">
             Acknowledge
           </AcknowledgeButton>
-          {may("alert", first.cluster) && !isOver && alerts.some((alert) => !alert.muted_by) && (
-            <button type="button" className="plain" onClick={() => onSilence([...alerts, ...related])}>
-              Silence
-            </button>
-          )}
+          <SilenceButtons
+            alerts={[first, ...alerts.slice(1), ...related]}
+            canSilence={!isOver && alerts.some((alert) => !alert.muted_by)}
+            onSilence={onSilence}
+          />
         </td>
       </tr>
       {open && [...alerts, ...related].map((alert) => <Symptom key={alert.id} alert={alert} />)}
@@ -230,7 +257,7 @@ function Symptom({ alert }: { alert: Alert }) {
         {measured}
       </td>
       <td className="num">{ended ? "ended" : alert.firing_since ? <Age since={alert.firing_since} /> : "pending"}</td>
-      <td className="num">{alert.notified?.length ? alert.notified.join(", ") : "not sent"}</td>
+      <td className="num">{notifiedText([alert])}</td>
     </tr>
   );
 }
@@ -246,11 +273,11 @@ function Pending({
   rule: Rule | undefined;
   onSilence: RowProps["onSilence"];
 }) {
-  const { may } = useRights();
   const [open, setOpen] = useState(false);
   const waited = secondsSince(alert.pending_since, useNow()) ?? 0;
   const wait = alert.problem_ended_at ? 0 : (rule?.for_seconds ?? 0);
-  const countdown = wait > waited ? `fires in ${age(wait - waited)}` : "fires soon";
+  const countdown =
+    wait > waited ? `fires in ${age(wait - waited)}` : rule ? "fires soon" : "fires if the problem lasts";
   return (
     <>
       <tr className="row waits">
@@ -276,11 +303,7 @@ function Pending({
           )}
         </td>
         <td colSpan={2} className="num">
-          {may("alert", alert.cluster) && !alert.muted_by && (
-            <button type="button" className="plain" onClick={() => onSilence([alert, ...related])}>
-              Silence
-            </button>
-          )}
+          <SilenceButtons alerts={[alert, ...related]} canSilence onSilence={onSilence} />
         </td>
       </tr>
       {open && related.map((each) => <Symptom key={each.id} alert={each} />)}

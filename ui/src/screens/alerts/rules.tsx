@@ -1,26 +1,21 @@
-// Every rule with its last value and its limits.
-import { useState } from "react";
-import { runbookAddress } from "../../address";
+// Every rule with its last value and its settings: first those that fire, then those that the configuration changes.
+import { runbookAddress, setParameters, useView } from "../../address";
 import { Block } from "../../components/block";
+import { Link } from "../../components/link";
 import { Prose } from "../../components/prose";
 import { RuleName } from "../../components/rule_name";
+import { RuleSettings } from "../../components/rule_settings";
 import { Sign, toneOf as toneOfSeverity } from "../../components/sign";
-import { query } from "../../data/client";
-import { useResource } from "../../data/page";
-import type { Alert, Rules as Answer, Rule } from "../../data/types";
+import { useRulesOf } from "../../data/rules";
+import type { Alert, Rule } from "../../data/types";
 import type { Tone } from "../../judge/member";
-import { groupRules, type RuleGroup, worstValue } from "../../judge/rules";
+import { groupRules, type RuleGroup, rulesHeadline, SECTIONS, sectionOf, worstValue } from "../../judge/rules";
 import { bySeverity } from "../../judge/severity";
 import { valueText } from "../../judge/values";
-import { age, list, UNKNOWN } from "../../text/units";
+import { list } from "../../text/units";
 
-const PATH = "/api/v1/rules";
-const LIVE = { every: 30_000, topics: ["alert"] } as const;
 // The rules of one cluster are about 50 kB, and each alert requests them again.
 const MOST_CLUSTERS = 30;
-
-export const useRules = (cluster: string | null) =>
-  useResource<Answer>(cluster === null ? null : query(PATH, { cluster }), LIVE);
 
 function toneOf(rule: Rule, alerts: readonly Alert[]): Tone {
   if (rule.fault) return "crit";
@@ -34,25 +29,11 @@ function toneOf(rule: Rule, alerts: readonly Alert[]): Tone {
   return rule.has_data && rule.state !== "off" ? "ok" : "unknown";
 }
 
-function limitsOf({ limits, direction, unit, threshold }: Rule): string {
-  const known = (["info", "warning", "critical"] as const).flatMap((severity) => {
-    const limit = limits?.[severity];
-    return limit == null ? [] : [[severity, direction, valueText(limit, unit)].filter(Boolean).join(" ")];
-  });
-  return known.join(", ") || (threshold === null ? "" : valueText(threshold, unit));
-}
-
-const whyOf = (rule: Rule) =>
-  rule.fault ??
-  (rule.no_data_because ? `No data: ${rule.no_data_because}.` : null) ??
-  (rule.missing.length > 0 ? `No data: ${rule.missing.join(", ")}` : (rule.help ?? rule.expr ?? ""));
-
-const waitText = (seconds: number) => (seconds === 0 ? "immediately" : age(seconds));
-
-function waitsOf({ for_seconds: usual, for_critical_seconds: critical }: Rule): string {
-  return critical == null || critical === usual
-    ? waitText(usual)
-    : `${waitText(usual)}, critical ${waitText(critical)}`;
+/** Empty: the rule has data, or does not need any. */
+function missingText({ state, has_data, no_data_because: because, missing }: Rule): string {
+  if (has_data || state === "off") return "";
+  const why = because ?? missing.join(", ");
+  return why ? `no data: ${why}` : "no data";
 }
 
 interface Props {
@@ -64,73 +45,90 @@ interface Props {
 function Row({ group, clusters, alerts }: Props & { group: RuleGroup }) {
   const [rule] = group;
   const cluster = group.length === 1 ? rule.cluster : null;
-  const isEverywhere = group.length === clusters.length;
   const value = worstValue(group);
+  const name = <RuleName name={rule.name} />;
   return (
     <tr>
-      <td>
+      <td className="wrap">
         <Sign tone={toneOf(rule, alerts)} />
-        <a href={rule.kind === "built_in" ? runbookAddress(rule.name, { cluster }) : undefined}>
-          <RuleName name={rule.name} />
-        </a>
+        <b>{rule.kind === "own" ? name : <Link href={runbookAddress(rule.name, { cluster })}>{name}</Link>}</b>
+        {group.length < clusters.length && ` in ${list(group.map((each) => each.cluster))}`}
+        <p className="second">
+          {rule.expr ? <code>{rule.expr}</code> : <Prose text={rule.help} />}
+          {rule.origin && <span className="muted"> from {rule.origin}</span>}
+        </p>
+        {rule.fault && <p className="crit">{rule.fault}</p>}
       </td>
-      <td className={isEverywhere ? undefined : "wrap"}>
-        {rule.state}
-        {!isEverywhere && ` in ${list(group.map((each) => each.cluster))}`}
+      <td className="wrap">
+        <RuleSettings rule={rule} />
       </td>
-      <td className="num">{value === null ? UNKNOWN : valueText(value, rule.unit)}</td>
-      <td>{limitsOf(rule)}</td>
-      <td className="num">{waitsOf(rule)}</td>
-      <td className="wrap second">
-        {rule.expr && whyOf(rule) === rule.expr ? <code>{rule.expr}</code> : <Prose text={whyOf(rule)} />}
+      <td className="num" data-before={value === null ? undefined : "now"}>
+        {value === null ? <span className="muted">{missingText(rule)}</span> : valueText(value, rule.unit)}
       </td>
     </tr>
   );
 }
 
 function Table({ rules, ...props }: Props & { rules: readonly Rule[] }) {
-  const [text, setText] = useState("");
-  const found = rules.filter((rule) => rule.name.toLowerCase().includes(text.trim().toLowerCase()));
+  // In the URL, so that Back from a runbook keeps it.
+  const typed = useView().parameters.get("q") ?? "";
+  const wanted = typed.trim().toLowerCase();
+  const found = rules.filter(({ name, help, expr }) => `${name} ${help ?? expr}`.toLowerCase().includes(wanted));
+  const groups = groupRules(found);
+  const [title, rest] = rulesHeadline(rules);
   return (
     <>
-      <input
-        className="find"
-        data-key="/"
-        value={text}
-        onChange={(event) => setText(event.target.value)}
-        placeholder="Find a rule"
-        aria-label="Find a rule"
-      />
-      <p className="second rules-note">
-        Latencies and error rates cover up to the last 10 minutes, so they can exceed a threshold after the problem has
-        ended.
-      </p>
+      <div className="title">
+        <div>
+          <h1>
+            {title} <span>{rest}</span>
+          </h1>
+          <p>
+            To change a rule, add its name and a setting to <code>alerts.rules</code>, for example{" "}
+            <code>{"{name: FsyncSlow, for: 5m}"}</code>.
+          </p>
+        </div>
+        <div className="push">
+          <input
+            className="find"
+            data-key="/"
+            value={typed}
+            onChange={(event) => setParameters({ q: event.target.value || null }, true)}
+            placeholder="Find a rule"
+            aria-label="Find a rule"
+          />
+        </div>
+      </div>
       <table className="rules">
-        <thead>
-          <tr>
-            <th>Rule</th>
-            <th>State</th>
-            <th className="num">Value</th>
-            <th>Thresholds</th>
-            <th className="num">Fires after</th>
-            <th>Description</th>
-          </tr>
-        </thead>
-        <tbody>
-          {groupRules(found).map((group) => (
-            <Row key={`${group[0].cluster} ${group[0].name}`} group={group} {...props} />
-          ))}
-        </tbody>
+        {SECTIONS.map((section) => {
+          const own = groups.filter(([rule]) => sectionOf(rule) === section);
+          if (own.length === 0) return null;
+          return (
+            <tbody key={section}>
+              <tr className="kind">
+                <th scope="rowgroup">
+                  <b>{section}</b> {own.length}
+                </th>
+                <th scope="col">Settings</th>
+                <th scope="col" className="num" title="Latencies and error rates cover up to the last 10 minutes.">
+                  Worst value
+                </th>
+              </tr>
+              {own.map((group, index) => (
+                <Row key={`${group[0].name} ${index}`} group={group} {...props} />
+              ))}
+            </tbody>
+          );
+        })}
       </table>
-      {found.length === 0 && <p className="section">No rule matches “{text.trim()}”.</p>}
+      {found.length === 0 && wanted && <p className="section">No rule matches “{typed.trim()}”.</p>}
     </>
   );
 }
 
 export function Rules({ clusters, alerts }: Props) {
   const areTooMany = clusters.length > MOST_CLUSTERS;
-  const path = query(PATH, { cluster: clusters.length === 1 ? clusters[0] : null });
-  const answer = useResource<Answer>(areTooMany ? null : path, LIVE);
+  const answer = useRulesOf(areTooMany ? [] : clusters);
   if (areTooMany) return <p className="section">Choose one of the {clusters.length} clusters to see its rules.</p>;
   return <Block of={answer}>{({ rules }) => <Table {...{ rules, clusters, alerts }} />}</Block>;
 }

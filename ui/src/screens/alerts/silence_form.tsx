@@ -1,15 +1,17 @@
-// A new silence, or those that an incident needs, with the alerts and messages that they mute.
-import { type KeyboardEvent, useEffect, useState } from "react";
+// A silence for a problem, or for alerts that do not fire yet, with what it mutes.
+import { type KeyboardEvent, useEffect, useRef, useState } from "react";
 import { AuthorField, saveName } from "../../components/acknowledge";
 import { ActionButton, NOT_BLANK, useAction } from "../../components/action";
 import { ProblemText } from "../../components/block";
 import { Pick } from "../../components/pick";
+import { Prose } from "../../components/prose";
 import { change } from "../../data/client";
 import { resources, useNow } from "../../data/page";
-import type { Alert, SilencePreview } from "../../data/types";
-import { type Label, matchText, mutesCritical, withLabel } from "../../judge/silence";
+import type { Alert, Silence, SilencePreview } from "../../data/types";
+import { wordsOf } from "../../judge/headline";
+import { coveredBy, type Label, matchText, mutesCritical, scopeOf, scopeText, withLabel } from "../../judge/silence";
 import { fieldText, fieldTime, since } from "../../text/time";
-import { exact, parseDuration, UNKNOWN } from "../../text/units";
+import { count, exact, parseDuration } from "../../text/units";
 
 const PATH = "/api/v1/silences";
 const PREVIEW_INTERVAL = 5000;
@@ -56,33 +58,18 @@ function useEffectOf(silences: readonly string[][]): Effect {
 
 function Preview({ effect, firing }: { effect: Effect; firing: readonly Alert[] | undefined }) {
   const { preview, problem } = effect;
+  const { notifications_7d: past, critical_7d: critical } = preview ?? {};
   return (
     <>
-      <h2 className="section">Effect</h2>
       <ProblemText problem={problem} />
-      <table className="brief">
-        <tbody>
-          <tr>
-            <td>Firing alerts that match</td>
-            <td className="num">
-              <b>{matchText(preview?.alerts, firing)}</b>
-            </td>
-          </tr>
-          <tr>
-            <td>Would have muted in 7 days</td>
-            <td className="num">
-              <b>{preview?.notifications_7d ?? UNKNOWN}</b>{" "}
-              {preview?.notifications_7d === 1 ? "notification" : "notifications"}
-            </td>
-          </tr>
-          <tr>
-            <td className="second">of which critical</td>
-            <td className="num">
-              <b className={preview?.critical_7d ? "crit" : undefined}>{preview?.critical_7d ?? UNKNOWN}</b>
-            </td>
-          </tr>
-        </tbody>
-      </table>
+      {preview && (
+        <p className="section">
+          It mutes <b>{matchText(preview.alerts, firing)}</b> firing now.
+          {past !== undefined && ` In the last 7 days, it would have muted ${count(past, "notification")}`}
+          {Boolean(critical) && <b className="crit"> ({critical} critical)</b>}
+          {past !== undefined && "."}
+        </p>
+      )}
       {preview?.warnings.map((warning) => (
         <p key={warning} className="warn">
           {warning}
@@ -139,26 +126,23 @@ function Matchers({ matchers, onChange }: MatchersProps) {
   );
 }
 
-function Others({ silences, onRemove }: { silences: string[][]; onRemove: (matchers: string[]) => void }) {
-  if (silences.length === 0) return null;
+/** The problem in its own words, instead of the rules that report it. */
+function Covered({ silences, alerts, now }: { silences: string[][]; alerts: readonly Alert[]; now: number }) {
+  const covered = coveredBy(silences, alerts);
+  const [lead] = covered;
+  if (!lead) return <p>{silences.map((matchers) => scopeText(scopeOf(matchers))).join("; ")}</p>;
   return (
     <>
-      <p className="label">Also silenced, as part of the same problem</p>
-      <div className="input">
-        {silences.map((matchers) => (
-          <span key={matchers.join()} className="chip">
-            {matchers.join(" ")}
-            <button
-              type="button"
-              className="plain"
-              aria-label={`Remove ${matchers.join(" ")}`}
-              onClick={() => onRemove(matchers)}
-            >
-              ×
-            </button>
-          </span>
+      <p>
+        <b>{wordsOf(lead.headline, now).text}</b>
+      </p>
+      <ul className="covered">
+        {[...new Set(covered.map(({ summary }) => summary))].map((summary) => (
+          <li key={summary}>
+            <Prose text={summary} cluster={lead.cluster} />
+          </li>
         ))}
-      </div>
+      </ul>
     </>
   );
 }
@@ -191,8 +175,9 @@ function Choose({ choices, matchers, onChange }: MatchersProps & { choices: Choi
 }
 
 interface Props {
-  /** The matchers of each silence to create. Those of the first one can be edited. */
+  /** The sets of matchers to create. */
   silences: string[][];
+  /** For a silence that is not about a present problem: its matchers can then be edited. */
   choices?: Choices | undefined;
   /** Those that are active; undefined: not known. */
   alerts: readonly Alert[] | undefined;
@@ -210,12 +195,12 @@ function reveal(form: HTMLFormElement | null): void {
 
 export function SilenceForm({ silences, choices, alerts, onClose, onCreated }: Props) {
   const [matchers, setMatchers] = useState(silences[0] ?? []);
-  const [others, setOthers] = useState(silences.slice(1));
-  const drop = (other: string[]) => setOthers((all) => all.filter((each) => each !== other));
+  const all = choices ? [matchers] : silences;
+  const created = useRef(new Map<string, Silence>());
   const [start, setStart] = useState(Number.NaN);
   const [length, setLength] = useState("4 h");
   const [asked, setAsked] = useState(false);
-  const effect = useEffectOf([matchers, ...others]);
+  const effect = useEffectOf(all);
   const now = useNow();
   const seconds = parseDuration(length);
   const firing = alerts?.filter((each) => each.state === "firing");
@@ -226,16 +211,14 @@ export function SilenceForm({ silences, choices, alerts, onClose, onCreated }: P
     if (isCritical && !asked) return setAsked(true);
     const by = String(form.get("by") ?? "");
     if (by) saveName(by);
-    const settings = {
-      for: `${seconds}s`,
-      comment: String(form.get("comment")).trim(),
-      ...(isLater ? { starts_at: new Date(start).toISOString() } : {}),
-      ...(by ? { created_by: by } : {}),
-    };
-    for (const each of [...others, matchers]) {
-      await change("POST", PATH, { matchers: each, ...settings });
-      // After a failure, the next attempt creates only the missing ones.
-      drop(each);
+    const author = { comment: String(form.get("comment")).trim(), ...(by ? { created_by: by } : {}) };
+    const period = { for: `${seconds}s`, ...(isLater ? { starts_at: new Date(start).toISOString() } : {}) };
+    // After a failure, the next attempt creates only the missing parts.
+    for (const each of all.filter((part) => !created.current.has(part.join()))) {
+      // Parts with the same times are listed, and ended, as one silence.
+      const [first] = created.current.values();
+      const times = first ? { starts_at: first.starts_at, ends_at: first.ends_at } : period;
+      created.current.set(each.join(), await change<Silence>("POST", PATH, { matchers: each, ...author, ...times }));
     }
     resources.refresh("/api/v1/");
     onClose();
@@ -245,8 +228,8 @@ export function SilenceForm({ silences, choices, alerts, onClose, onCreated }: P
     <form className="aside silence" ref={reveal} tabIndex={-1} onSubmit={send.start} aria-label="Silence">
       <h2>Silence</h2>
       {choices && <Choose choices={choices} matchers={matchers} onChange={setMatchers} />}
-      <Matchers matchers={matchers} onChange={setMatchers} />
-      <Others silences={others} onRemove={drop} />
+      {choices && <Matchers matchers={matchers} onChange={setMatchers} />}
+      {!choices && <Covered silences={silences} alerts={alerts ?? []} now={now} />}
       {choices && (
         <label>
           Start <span className="muted">(empty: now)</span>
@@ -270,16 +253,16 @@ export function SilenceForm({ silences, choices, alerts, onClose, onCreated }: P
       <p id="silence-end" className={seconds ? "note" : "note warn"}>
         {seconds
           ? `Ends ${since((isLater ? start : now) + seconds * 1000, now)}`
-          : "Enter a duration with its unit, such as 45m, 1h30m or 3d."}
+          : "Enter a duration with its unit, such as 45 min, 1h30m or 3 days."}
       </p>
       <label>
         Reason
         <input name="comment" {...NOT_BLANK} />
       </label>
       <AuthorField />
-      <Preview effect={effect} firing={firing} />
+      {choices && <Preview effect={effect} firing={firing} />}
       <p className="note section">
-        Matching alerts stay muted even if they become critical. All others are still sent.
+        These alerts stay muted even if they become critical. Other problems are still sent.
       </p>
       <ProblemText problem={send.problem} />
       {confirms && (
@@ -288,7 +271,7 @@ export function SilenceForm({ silences, choices, alerts, onClose, onCreated }: P
         </p>
       )}
       <p className="actions">
-        <ActionButton action={send} className="first" type="submit" disabled={matchers.length === 0 || !seconds}>
+        <ActionButton action={send} className="first" type="submit" disabled={!all[0]?.length || !seconds}>
           {confirms ? "Silence the critical alert" : `Silence for ${exact(seconds)}`}
         </ActionButton>
         <button className="plain" type="button" onClick={onClose}>

@@ -2,31 +2,70 @@
 import { ActionButton, useAction } from "../../components/action";
 import { Block, ProblemText } from "../../components/block";
 import { Moment } from "../../components/moment";
+import { Prose } from "../../components/prose";
 import { change } from "../../data/client";
 import { MINUTE, resources, useNow } from "../../data/page";
 import { useRights } from "../../data/rights";
 import { useSilences } from "../../data/silences";
-import type { Silence } from "../../data/types";
-import { listedSilences } from "../../judge/silence";
+import type { Alert, Silence } from "../../data/types";
+import { byRank } from "../../judge/incidents";
+import {
+  groupSilences,
+  isSpecific,
+  listedSilences,
+  mutes,
+  type SilenceGroup,
+  scopeOf,
+  scopeText,
+} from "../../judge/silence";
 import { since } from "../../text/time";
 import { UNKNOWN } from "../../text/units";
 
-function Row({ silence, now }: { silence: Silence; now: number }) {
-  const { maySomewhere } = useRights();
+export function EndSilence({ parts }: { parts: readonly Silence[] }) {
   const end = useAction(async () => {
-    await change("DELETE", `/api/v1/silences/${encodeURIComponent(silence.id)}`);
-    resources.refresh("/api/v1/");
+    try {
+      for (const { id } of parts) await change("DELETE", `/api/v1/silences/${encodeURIComponent(id)}`);
+    } finally {
+      resources.refresh("/api/v1/");
+    }
   });
-  const isCancelled = Date.parse(silence.ends_at) < Date.parse(silence.starts_at);
   return (
-    <tr>
-      <td>{isCancelled ? "cancelled" : silence.state}</td>
+    <>
+      <ActionButton action={end} type="button" className="plain">
+        End silence
+      </ActionButton>
+      <ProblemText problem={end.problem} />
+    </>
+  );
+}
+
+function Row({ group, alerts, now }: { group: SilenceGroup; alerts: readonly Alert[]; now: number }) {
+  const { maySomewhere } = useRights();
+  const [silence] = group;
+  const [lead] = alerts
+    .filter((alert) => isSpecific(group) && mutes(group, alert) && !alert.problem_ended_at)
+    .sort(byRank);
+  const isCancelled = Date.parse(silence.ends_at) < Date.parse(silence.starts_at);
+  const hasEnded = silence.state === "expired";
+  return (
+    <tr className={hasEnded ? "muted" : undefined}>
+      <td>{isCancelled ? "cancelled" : { active: "active", pending: "scheduled", expired: "ended" }[silence.state]}</td>
       <td className="wrap">
-        {silence.matchers.map((matcher) => (
-          <span key={matcher} className="chip">
-            {matcher}
-          </span>
-        ))}
+        {lead && <Prose text={lead.summary} cluster={lead.cluster} />}
+        {group.map(({ id, matchers }) => {
+          const scope = scopeOf(matchers);
+          return (
+            <p key={id} className={lead && "note"}>
+              {scopeText(scope)}
+              {scope.others.length > 0 && " with "}
+              {scope.others.map((matcher) => (
+                <span key={matcher} className="chip">
+                  {matcher}
+                </span>
+              ))}
+            </p>
+          );
+        })}
       </td>
       <td data-before="from">
         <Moment at={silence.starts_at} now={now} text={since} />
@@ -36,33 +75,26 @@ function Row({ silence, now }: { silence: Silence; now: number }) {
       </td>
       <td data-before="by">{silence.created_by ?? UNKNOWN}</td>
       <td className="wrap">{silence.comment ?? ""}</td>
-      <td className="num">
-        {silence.state !== "expired" && maySomewhere("alert") && (
-          <ActionButton action={end} type="button" className="plain">
-            End silence
-          </ActionButton>
-        )}
-        <ProblemText problem={end.problem} />
-      </td>
+      <td className="num">{!hasEnded && maySomewhere("alert") && <EndSilence parts={group} />}</td>
     </tr>
   );
 }
 
-export function Silences({ cluster }: { cluster: string | null }) {
+export function Silences({ cluster, alerts }: { cluster: string | null; alerts: readonly Alert[] }) {
   const now = useNow(MINUTE);
   const answer = useSilences();
-  const silences = listedSilences(cluster, answer.data?.silences ?? []);
+  const groups = groupSilences(listedSilences(cluster, answer.data?.silences ?? []));
   return (
     <Block of={answer}>
       {() =>
-        silences.length === 0 ? (
+        groups.length === 0 ? (
           <p className="section">No silences.</p>
         ) : (
-          <table className="silences">
+          <table className="silences top">
             <thead>
               <tr>
                 <th>State</th>
-                <th>Matchers</th>
+                <th>Mutes</th>
                 <th>From</th>
                 <th>Until</th>
                 <th>Created by</th>
@@ -71,8 +103,8 @@ export function Silences({ cluster }: { cluster: string | null }) {
               </tr>
             </thead>
             <tbody>
-              {silences.map((silence) => (
-                <Row key={silence.id} silence={silence} now={now} />
+              {groups.map((group) => (
+                <Row key={group[0].id} {...{ group, alerts, now }} />
               ))}
             </tbody>
           </table>

@@ -3,7 +3,15 @@ import { useMemo } from "react";
 import { Axis } from "../../charts/axis";
 import { Plot } from "../../charts/plot";
 import { largestOf, type Point, pathOf, scaleOf, yOf } from "../../charts/scale";
-import { type BandPoint, bandOf, latencyCurve, PERCENTILES, placeOf, type Result } from "../../judge/benchmark";
+import {
+  type BandPoint,
+  bandOf,
+  latencyCurve,
+  PERCENTILES,
+  placeOf,
+  type Result,
+  type Run,
+} from "../../judge/benchmark";
 import { count } from "../../text/units";
 
 const WHOLE = { from: 0, to: 1 };
@@ -11,8 +19,8 @@ const WHOLE = { from: 0, to: 1 };
 interface CurveProps {
   result: Result;
   /** Runs with the same load: their band lies behind the curve. */
-  before: readonly Result[];
-  other: Result | null;
+  before: readonly Run[];
+  other: Run | undefined;
 }
 
 function areaOf(band: readonly BandPoint[], top: number): string {
@@ -24,12 +32,12 @@ function areaOf(band: readonly BandPoint[], top: number): string {
 
 export function LatencyCurve({ result, before, other }: CurveProps) {
   const points = useMemo(() => latencyCurve(result), [result]);
-  const others = useMemo(() => (other ? latencyCurve(other) : []), [other]);
-  const band = useMemo(() => bandOf(before), [before]);
+  const others = useMemo(() => (other?.result ? latencyCurve(other.result) : []), [other]);
+  const band = bandOf(before.flatMap((run) => run.result ?? []));
   const { top, ticks } = scaleOf(Math.max(largestOf([points, others]), band.at(-1)?.high ?? 0));
   const legend = [
     "thick: this run",
-    other && "blue: the selected run",
+    other && `blue: run\u00a0${other.id}`,
     band.length > 0 && `grey: ${count(before.length, "previous run")} with the same load`,
   ];
   return (

@@ -10,8 +10,7 @@ import { useRights } from "../../data/rights";
 import type { PrefixHistory } from "../../data/types";
 import { countState } from "../../judge/prefixes";
 import { sentence } from "../../text/sentence";
-
-export const COUNT_PATH = "/api/v1/kv/prefixes/history";
+import { COUNT_PATH } from "./sizes";
 
 export function Count({ history }: { history: PrefixHistory }) {
   const { cluster, measured_at } = history;
@@ -30,12 +29,7 @@ export function Count({ history }: { history: PrefixHistory }) {
   });
   const isRefused = refusal?.after === measured_at && !isRunning;
   return (
-    <div className="key-count">
-      {may("operate", cluster) && (
-        <ActionButton action={start} type="button" aria-disabled={isRunning}>
-          Count now
-        </ActionButton>
-      )}
+    <>
       {share !== null && <Progress part={share} />}
       {isRefused ? (
         <ProblemText problem={refusal.problem} />
@@ -45,6 +39,11 @@ export function Count({ history }: { history: PrefixHistory }) {
           {history.outdated && !may("operate", cluster) && ` You cannot start a count. ${why("operate")}`}
         </p>
       )}
-    </div>
+      {may("operate", cluster) && (
+        <ActionButton action={start} type="button" className="plain" aria-disabled={isRunning}>
+          Count now
+        </ActionButton>
+      )}
+    </>
   );
 }

@@ -1,130 +1,117 @@
-// How much each prefix takes, how fast it grows, and how often it is written.
-import type { ReactNode } from "react";
+// One level of the keys: how much each prefix or key takes, how fast it grows, and how often it is written.
+import { useState } from "react";
+import { setParameters, useView, withParameters } from "../../address";
 import { Link } from "../../components/link";
-import { Path } from "../../components/path";
+import { Name } from "../../components/name";
+import { Rows } from "../../components/rows";
 import type { WriteHistory } from "../../data/types";
-import type { PrefixRow, PrefixUse } from "../../judge/prefixes";
-import { writesBelow } from "../../judge/writes";
-import { integer, percent, rate, size, UNKNOWN } from "../../text/units";
+import { growthText, type Order, type PrefixRow, type PrefixUse, sorted, withWrites } from "../../judge/prefixes";
+import { printable } from "../../text/names";
+import { integer, percent, rate, size } from "../../text/units";
+import { KeyButton, type KeyName, NAME_ROOM, Value } from "./value";
 
-// Narrower blocks have no room for their name.
-const MIN_NAMED = 0.07;
+/** Null: the top level. An empty prefix is all keys, as etcd has them now. */
+export const prefixAddress = (prefix: string | null) => withParameters({ prefix, list: null });
+const listAddress = (prefix: string) => withParameters({ prefix, list: "" });
 
-/** The part of each prefix in the whole, as blocks side by side. */
-function PrefixMap({ use }: { use: PrefixUse }) {
-  let end = 0;
-  const blocks = use.rows.map((each) => {
-    const start = end;
-    end += each.bytes / Math.max(1, use.bytes);
-    return { ...each, start, share: end - start };
-  });
-  const largest = Math.max(...use.rows.map((each) => each.bytes));
-  return (
-    <svg className="prefixes" aria-hidden="true">
-      {blocks.map(({ key, prefix, name, bytes, start, share }) => (
-        <svg key={key} x={`${100 * start}%`} width={`${100 * share}%`} height="64" role="presentation">
-          <rect className={bytes === largest ? "largest" : undefined} width="100%" height="64" />
-          {share >= MIN_NAMED && (
-            <>
-              <text x="8" y="22">
-                {prefix?.split("/").filter(Boolean).at(-1) ?? name}
-              </text>
-              <text x="8" y="40">
-                {percent(share, 1)}
-              </text>
-            </>
-          )}
-        </svg>
-      ))}
-    </svg>
-  );
+const COLUMNS: { order: Order; text: string; title?: string }[] = [
+  { order: "size", text: "Size" },
+  { order: "keys", text: "Keys" },
+  { order: "growth", text: "Daily growth", title: "Average of up to 7 days" },
+  { order: "writes", text: "Writes/s", title: "Estimated average in the range of “Writes over time”" },
+];
+
+interface NameProps {
+  row: PrefixRow;
+  under: string;
+  mayRead: boolean;
+  onOpen: (key: KeyName) => void;
 }
 
-/** "+31.0 MB", "−3.00 kB" */
-export function growthText(bytes: number | null | undefined): string {
-  if (bytes == null) return UNKNOWN;
-  if (Math.abs(bytes) < 0.5) return "0";
-  return `${bytes > 0 ? "+" : "−"}${size(Math.abs(bytes))}`;
-}
-
-type RowProps = Pick<Props, "use" | "canOpen" | "writes"> & { row: PrefixRow; largest: number; isPart: boolean };
-
-function Row({ row, use, largest, canOpen, writes, isPart }: RowProps) {
-  // Such a row has only the keys that the longer prefixes leave.
-  const isRemainder = use.rows.some((each) => each !== row && row.prefix && each.prefix?.startsWith(row.prefix));
-  const written = (row.prefix === null && row.key !== "") || isRemainder ? null : writesBelow(writes, row.key);
+function RowName({ row, under, mayRead, onOpen }: NameProps) {
+  const { key, prefix, isNamed } = row;
+  if (key) return <KeyButton name={row.name} onOpen={() => onOpen(key)} />;
+  const text = <Name text={printable(row.name)} room={NAME_ROOM} />;
+  const name = isNamed ? <code>{text}</code> : text;
+  if (!mayRead) return name;
+  // A URL cannot name a prefix that is not UTF-8, so its keys are found in the list of the level above.
+  const href = prefix !== null ? prefixAddress(prefix) : isNamed ? listAddress(under) : prefixAddress(under);
   return (
-    <tr className={isPart ? "part" : undefined}>
-      <td className="wrap">
-        {row.prefix !== null && canOpen ? (
-          <Link href={`?prefix=${encodeURIComponent(row.prefix)}`} data-row>
-            <code>
-              <Path text={row.name} />
-            </code>
-          </Link>
-        ) : (
-          <code>
-            <Path text={row.name} />
-          </code>
-        )}
-        {isRemainder && <span className="muted"> other keys</span>}
-      </td>
-      <td className="bar-cell">
-        <svg className="bars" width="100%" height={10} aria-hidden="true">
-          <rect className="track" width="100%" height={10} />
-          <rect className="value" width={`${(100 * row.bytes) / largest}%`} height={10} />
-        </svg>
-      </td>
-      <td className="num">{size(row.bytes)}</td>
-      <td className="num">{percent(row.bytes, use.bytes)}</td>
-      <td className="num">{growthText(row.growth)}</td>
-      {/* The writes are sampled, so a rare one may be missed. */}
-      <td className="num">{written === 0 ? <span className="muted">none seen</span> : rate(written)}</td>
-      <td className="num">{integer(row.keys)}</td>
-      <td className="num">{size(row.keys ? row.bytes / row.keys : null)}</td>
-    </tr>
+    <Link href={href} data-row>
+      <b>{name}</b>
+    </Link>
   );
 }
 
 interface Props {
+  cluster: string;
   use: PrefixUse;
   /** A prefix can be read from etcd. */
-  canOpen: boolean;
+  mayRead: boolean;
   isOutdated: boolean;
   writes: WriteHistory | undefined;
-  /** Where the values come from. */
-  children: ReactNode;
 }
 
-export function PrefixTable({ use, canOpen, isOutdated, writes, children }: Props) {
-  const largest = Math.max(1, ...use.rows.map((each) => each.bytes));
+export function PrefixTable({ cluster, use, mayRead, isOutdated, writes }: Props) {
+  const chosen = useView().parameters.get("sort");
+  const [open, setOpen] = useState<KeyName>();
+  const grows = use.rows.some((row) => row.growth !== null);
+  const columns = COLUMNS.filter(({ order }) => order !== "growth" || grows);
+  const order = columns.find((each) => each.order === chosen)?.order ?? "size";
+  const rows = sorted(withWrites(use.rows, writes), order).flatMap((row) => [row, ...row.parts]);
+  const largest = Math.max(1, ...rows.map((row) => row.bytes));
+  const unlisted = use.isLive ? use.keys - use.rows.reduce((sum, row) => sum + row.keys, 0) : 0;
   return (
-    <section className={isOutdated ? "section outdated" : "section"}>
-      {children}
-      <PrefixMap use={use} />
-      <table className="prefix-table">
+    <>
+      <table className={isOutdated ? "prefix-table outdated" : "prefix-table"}>
         <thead>
           <tr>
-            <th>Prefix</th>
-            <th className="bar-cell" />
-            <th className="num">Size</th>
-            <th className="num">Share</th>
-            <th className="num">Daily growth</th>
-            <th className="num" title="Estimated average in the range of the table of writes">
-              Writes/s
-            </th>
-            <th className="num">Keys</th>
-            <th className="num">Average size</th>
+            <th>Name</th>
+            <th className="share" />
+            <th className="num percent">Share</th>
+            {columns.map((each) => (
+              <th
+                key={each.order}
+                className={`num by-${each.order}`}
+                aria-sort={each.order === order ? "descending" : "none"}
+              >
+                <button type="button" title={each.title} onClick={() => setParameters({ sort: each.order }, true)}>
+                  {each.text}
+                </button>
+              </th>
+            ))}
           </tr>
         </thead>
-        <tbody>
-          {use.rows.flatMap((whole) =>
-            [whole, ...(whole.parts ?? [])].map((row) => (
-              <Row key={row.key} isPart={row !== whole} {...{ row, use, largest, canOpen, writes }} />
-            )),
+        <Rows rows={rows} columns={3 + columns.length} height={33} keyOf={(row) => row.id}>
+          {(row) => (
+            <tr className={row.isPart ? "part" : undefined}>
+              <td className="wrap">
+                <RowName row={row} under={use.under} mayRead={mayRead} onOpen={setOpen} />
+                {row.isRemainder && <span className="muted"> other keys</span>}
+              </td>
+              <td className="share">
+                <svg className="bars" width="100%" height={10} aria-hidden="true">
+                  <rect className="value" width={`${(100 * row.bytes) / largest}%`} height={10} />
+                </svg>
+              </td>
+              <td className="num percent muted">{percent(row.bytes, use.bytes)}</td>
+              <td className="num">{size(row.bytes)}</td>
+              <td className="num by-keys">{row.key ? "" : integer(row.keys)}</td>
+              {grows && <td className="num by-growth">{growthText(row.growth)}</td>}
+              {/* The writes are sampled, so a rare one may be missed. */}
+              <td className="num by-writes">
+                {row.writes === 0 ? <span className="muted">none seen</span> : rate(row.writes)}
+              </td>
+            </tr>
           )}
-        </tbody>
+        </Rows>
       </table>
-    </section>
+      {unlisted > 0 && (
+        <p className="section">
+          These are the {use.rows.length} largest. <Link href={listAddress(use.under)}>List all keys by name</Link>
+        </p>
+      )}
+      {open && <Value cluster={cluster} of={open} onClose={() => setOpen(undefined)} />}
+    </>
   );
 }

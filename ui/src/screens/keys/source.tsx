@@ -1,49 +1,46 @@
-// Where the sizes of the prefixes come from, and how old they are.
+// Where the sizes come from, how old they are, and how to get newer ones.
 import { useMemo } from "react";
 import { Age } from "../../components/age";
 import { Moment } from "../../components/moment";
 import { serverClock } from "../../data/clock";
 import { useCurrentMetrics } from "../../data/cluster";
-import { MINUTE, resources, useNow } from "../../data/page";
+import { MINUTE, useNow } from "../../data/page";
 import type { Prefixes, PrefixHistory } from "../../data/types";
 import { changedKeysText, excludedText } from "../../judge/prefixes";
-import { duration } from "../../text/units";
+import { Count } from "./count";
+import { readAgain, type Sizes } from "./sizes";
 
-export const READ_PATH = "/api/v1/kv/prefixes";
-
-/** Reading all keys is expensive, so it is repeated only on request. */
-function Reading({ answer }: { answer: Prefixes }) {
+function Reading({ answer, present }: { answer: Prefixes; present: number | undefined }) {
   const at = useMemo(() => new Date(serverClock.now()).toISOString(), [answer]);
   return (
-    <>
-      Read{answer.read_from && ` from ${answer.read_from}`} <Age since={at} /> ago, at revision {answer.revision}, in{" "}
-      {duration(answer.took_seconds)}.{" "}
-      <button type="button" className="plain" onClick={() => resources.refresh(`${READ_PATH}?`)}>
+    <p>
+      Read <Age since={at} /> ago{answer.read_from && ` from ${answer.read_from}`}.{" "}
+      <b>{changedKeysText(answer.under ? "prefix" : "cluster", answer.keys, present)}</b>{" "}
+      <button type="button" className="plain" onClick={readAgain}>
         Read again
       </button>
-    </>
+    </p>
   );
 }
 
-interface Props {
-  cluster: string;
-  history: PrefixHistory | undefined;
-  answer: Prefixes | undefined;
+function Counted({ history, present }: { history: PrefixHistory; present: number | null | undefined }) {
+  const { measured_at: at, outdated, under, keys } = history;
+  return (
+    <p>
+      {outdated ? <b>Outdated: counted at</b> : "Counted at"} <Moment at={at} now={useNow(MINUTE)} />,{" "}
+      <Age since={at} /> ago. {!outdated && !under && <b>{changedKeysText("cluster", keys, present)}</b>}
+    </p>
+  );
 }
 
-export function Source({ cluster, history, answer }: Props) {
-  const now = useNow(MINUTE);
+export function Source({ cluster, sizes: { use, history, reading, present } }: { cluster: string; sizes: Sizes }) {
   const metrics = useCurrentMetrics(cluster).data;
   return (
-    <p className="second">
-      {answer && <Reading answer={answer} />}
-      {!answer && history && (
-        <>
-          {history.outdated ? <b>Outdated: counted at</b> : "Counted at"} <Moment at={history.measured_at} now={now} />,{" "}
-          <Age since={history.measured_at} /> ago. <b>{changedKeysText(history, metrics?.totals.keys)}</b>
-        </>
-      )}{" "}
-      {excludedText(metrics)}
-    </p>
+    <div className="key-source">
+      {use?.isLive && reading && <Reading answer={reading} present={present} />}
+      {use && !use.isLive && history && <Counted history={history} present={metrics?.totals.keys} />}
+      {history && <Count history={history} />}
+      {use && !use.under && <p className="note push">{excludedText(metrics)}</p>}
+    </div>
   );
 }
