@@ -8,6 +8,7 @@ import json
 import os
 import re
 import shutil
+import signal
 import socketserver
 import subprocess
 import sys
@@ -234,6 +235,31 @@ class FailuresKeepSecrets(MonitorCase):
         shown |= {"status": self.command("status"), "log": self.monitor_log()}
         for place, text in shown.items():
             self.assertNotIn(secret, text, place)
+
+    def test_no_refused_reload_shows_one(self):
+        subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+        chat = self.enterContext(Receiver())
+        program = self.folder / f"page {self.secret}"
+        program.symlink_to(shutil.which("true"))
+        self.start_cluster()
+        self.configure(alerts={"slack": {"enabled": True, "webhook_url": chat.url}, "exec": {"enabled": True, "command": [str(program)]}})
+        self.start_monitor()
+        self.wait("the monitor", lambda: self.api("cluster/status")["healthy"])
+        program.unlink()
+        shown = {"test": self.command("alerts", "test", "exec")}
+        self.assertIn("No such file", shown["test"])
+        mistakes = [f"slack: {{webhook_url_file: '{chat.url}/{self.secret}'}}", f"slack: {{enabled: true, webhook_url {self.secret}}}",
+                    f"email: {{password: !{self.secret} a}}", f"exec: {{enabled: true, command: ['page --token {self.secret}']}}"]
+        for count, mistake in enumerate(mistakes, 1):
+            self.config.write_text(f"alerts: {{{mistake}}}")
+            os.kill(self.monitor.pid, signal.SIGHUP)
+            self.wait("the refusal", lambda: self.monitor_log().count("reload refused") >= count)
+            shown[mistake] = self.command("config", "check") + json.dumps(self.api("alerts"))
+        self.wait("its notification", lambda: any("reload" in str(request.body) for request in chat.requests))
+        shown |= {path: json.dumps(self.api(path)) for path in ("alerts/channels", "alerts/history", "incidents", "events")}
+        shown |= {"chat": str(chat.requests), "log": self.monitor_log()}
+        for place, text in shown.items():
+            self.assertNotIn(self.secret, text, place)
 
 
 if __name__ == "__main__":

@@ -84,7 +84,8 @@ TEST(ParseYaml, ErrorsHaveTheLine) {
         Case{"a: &a [*a]\n", 1, "refers to a value that contains it"},
         Case{"a: 1\n---\nb: 2\n", 2, "second document"}, Case{"? [1]\n: 2\n", 1, "single word"},
         Case{"a: 1\nb: caf\xe9\n", 2, "not UTF-8"}, Case{"\xff", 1, "not UTF-8"},
-        Case{"a: !thing 1\n", 1, "!thing"}, Case{laughs, 5, "more than 100,000 values"},
+        Case{"a: !thing 1\n", 1, "tags are not supported"},
+        Case{laughs, 5, "more than 100,000 values"},
         Case{nested, 1, "more than 100,000 values in anchors"},
         Case{std::string(1'000, '[') + std::string(1'000, ']'), 1, "more than 100 levels"},
         Case{std::string(20'000, '['), 1, ""}, Case{"a: {<<: 1}\n", 1, "<< needs a section"}}) {

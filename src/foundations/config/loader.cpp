@@ -8,6 +8,7 @@
 
 #include "base/service_copy.hpp"
 #include "config/list.hpp"
+#include "config/misplaced_secret.hpp"
 #include "config/secret_text.hpp"
 #include "config/suggest.hpp"
 #include "config/yaml.hpp"
@@ -125,7 +126,9 @@ void Loader::read_section(const Schema& schema, void* owner, const Node& map,
     const auto entry_path = join(path, entry.key);
     const auto target = Target::find(schema, entry.key);
     if (!target) {
-      add_issue(entry_path, entry.line, unknown_key(entry.key, keys_of(schema)));
+      auto [key, message] = unknown_key_error(entry, keys_of(schema));
+      add_issue(key.empty() ? path : join(path, key), entry.line, std::move(message));
+      invalid_sections_.insert(path);
       continue;
     }
     const auto [other, first] = sources.emplace(target->field, &entry);
@@ -151,7 +154,9 @@ void Loader::read_variant(const Schema& schema, void* owner, const Node& map,
   std::vector<std::string> types;
   for (const auto& each : schema.variants()) types.push_back(each.title());
   const auto fault =
-      type == nullptr ? "is required" : fmt::format("\"{}\" is not a known type", type->text);
+      type == nullptr
+          ? "is required"
+          : without_secrets(fmt::format("\"{}\" is not a known type", type->text), *type);
   add_issue(join(path, kTypeKey), (type == nullptr ? map : *type).line,
             fmt::format("{}; use one of {}", fault, fmt::join(types, ", ")));
 }
@@ -220,13 +225,18 @@ void Loader::read_values(const Field& field, void* owner, const Node& list,
 
 void Loader::store(const Field& field, void* owner, const Node& value, const std::string& path) {
   origins_[path] = Origin{source_, value.line};
+  // Whatever opens the file would quote its "path".
+  if (!field.secret && field.name.ends_with(kFileSuffix) && is_file_content(value.text)) {
+    add_issue(path, value.line, "must be the path of a file, not its content");
+    return;
+  }
   auto stored = field.store(owner, value);
   // Spaces and quotes belong to a secret only if its option allows them, as a password does.
   if (const auto bare = unquoted(value.text); !stored && field.secret && !bare.empty())
     stored = field.store(owner, Node::text_of(std::string(bare)));
   if (!stored) {
     const auto hint = field.secret ? std::string() : bytes_hint(value.text);
-    add_issue(path, value.line, stored.error().message + hint);
+    add_issue(path, value.line, without_secrets(stored.error().message + hint, value));
   }
 }
 
@@ -240,7 +250,7 @@ void Loader::store_secret_file(const Field& field, void* owner, const Node& valu
   }
   auto text = read_(*name);
   if (!text) {
-    add_issue(path, value.line, text.error().message);
+    add_issue(path, value.line, secret_file_error(text.error(), *name, field.name));
     issues_.back().reason = text.error().reason;
     return;
   }
@@ -364,8 +374,11 @@ void Loader::store_list(const Field& field, void* owner, const std::string& valu
   const auto items = split_list(value);
   if (items.empty()) add_issue(path, 0, "needs a value");
   for (const auto& item : items) {
-    if (const auto stored = field.store(owner, Node::plain(item)); !stored)
-      add_issue(path, 0, stored.error().message + bytes_hint(item));
+    const auto node = Node::plain(item);
+    if (const auto stored = field.store(owner, node); !stored) {
+      const auto hint = field.secret ? std::string() : bytes_hint(item);
+      add_issue(path, 0, without_secrets(stored.error().message + hint, node));
+    }
   }
 }
 
@@ -399,6 +412,10 @@ void Loader::check_section(const Schema& schema, void* owner, const std::string&
     auto origin_path = path_of_error;
     while (!origin_path.empty() && !origins_.contains(origin_path))
       origin_path = parent_of(origin_path);
+    for (const auto& field : schema.variant_of(owner).fields()) {
+      if (field.nested == nullptr)
+        error.message = without_secrets(std::move(error.message), field.to_node(owner));
+    }
     issues_.push_back(Issue{origin_of(origin_path), path_of_error, std::move(error.message)});
   }
 }

@@ -230,13 +230,37 @@ TEST(Loader, ReadsSecretsFromFiles) {
       ElementsAre("c.yaml:1: server.password_file: sets the same option as `password` on line 1; "
                   "remove one "
                   "of them",
-                  "c.yaml:2: token_file: cannot read gone",
+                  "c.yaml:2: token_file: the file was not found; set its path, or put the secret "
+                  "itself in `token`",
                   "ETCD_MONITOR_TOKEN_FILE: sets the same option as ETCD_MONITOR_TOKEN; use only "
                   "one of them",
                   "--password-file: sets the same option as --password; use only one of them"));
   EXPECT_THAT(load(Layers{.yaml = "token_file: empty\n", .files = files}).issues,
               ElementsAre("c.yaml:1: token_file: the file empty is empty"));
   EXPECT_THAT(load(Layers{.yaml = "token_file:\n"}).issues, ElementsAre(HasSubstr("has no value")));
+}
+
+TEST(Loader, QuotesAWrongValueUnlessItLooksLikeASecret) {
+  const std::pair<const char*, bool> table[] = {{"production10", true},
+                                                {"etcd-1.prod-eu-west-1.example.com", true},
+                                                {"10000000000000ms", true},
+                                                {"etcdHighNumberOfFailedGRPCRequests", true},
+                                                {"qzKmWxRtLpVnaBcd", false},
+                                                {"ann@example.com", true},
+                                                {"https://chat/T01/q7Zk2mWx9RtLp4Vn", false},
+                                                {"https://ann:word@host", false},
+                                                {"LS0tLS1CRUdJTiB", false}};
+  for (const auto& [value, is_quoted] : table) {
+    const auto issues = issues_of(std::string("fruit: ") + value);
+    ASSERT_THAT(issues, ElementsAre(testing::StartsWith("c.yaml:1: fruit: ")));
+    EXPECT_EQ(issues[0].find(value) != std::string::npos, is_quoted) << issues[0];
+  }
+}
+
+TEST(Loader, NamesTheKeyOfALineThatLacksItsSeparator) {
+  for (const auto* line : {"token abc", "token:abc", "token=abc", "token \"a: b\""})
+    EXPECT_THAT(issues_of(std::string("port: 1\n") + line),
+                ElementsAre(testing::StartsWith("c.yaml:2: token: needs a colon")));
 }
 
 TEST(Loader, KeepsTheSpacesAndQuotesOfAPasswordAndTheBytesOfAKey) {

@@ -1,7 +1,6 @@
 #include "config/yaml.hpp"
 
 #include <algorithm>
-#include <iterator>
 #include <map>
 #include <set>
 #include <sstream>
@@ -9,7 +8,6 @@
 #include <utility>
 #include <vector>
 
-#include <absl/strings/ascii.h>
 #include <fmt/format.h>
 #include <yaml-cpp/eventhandler.h>
 #include <yaml-cpp/exceptions.h>
@@ -17,6 +15,7 @@
 
 #include "base/json_text.hpp"
 #include "config/encoding.hpp"
+#include "config/misplaced_secret.hpp"
 #include "config/suggest.hpp"
 
 namespace etcdmon::config {
@@ -33,8 +32,13 @@ int line_of(const YAML::Mark& mark) {
   return mark.line + 1;
 }
 
+// Its message does not quote the file.
+struct Unsupported : YAML::ParserException {
+  using ParserException::ParserException;
+};
+
 [[noreturn]] void fail(const YAML::Mark& mark, const std::string& why) {
-  throw YAML::ParserException(mark, why);
+  throw Unsupported(mark, why);
 }
 
 // The text is valid YAML, but more than is accepted.
@@ -89,7 +93,7 @@ class TreeBuilder final : public YAML::EventHandler {
     } else if (tag == "!" || tag == "tag:yaml.org,2002:str") {
       complete(mark, anchor, Node::text_of(value));
     } else {
-      fail(mark, "the tag " + tag + " is not supported; remove it");
+      fail(mark, "tags are not supported; put a value that begins with ! in quotes");
     }
   }
 
@@ -224,22 +228,26 @@ bool begins_with_tab(std::string_view line) {
   return first != std::string_view::npos && line[first] == '\t';
 }
 
+// After a colon, yaml-cpp quotes the text, which may be a secret.
+std::string message_of(const YAML::Exception& error) {
+  if (dynamic_cast<const Unsupported*>(&error) != nullptr) return error.msg;
+  if (error.msg.starts_with(YAML::ErrorMsg::UNKNOWN_ANCHOR))
+    return "the referenced anchor is not defined; put a value that begins with * in quotes";
+  return error.msg.substr(0, error.msg.find(": "));
+}
+
 // yaml-cpp's messages do not mention tabs, and it reports some errors on the line after them.
 std::string reason_of(const YAML::Exception& error, std::string_view text, int line) {
   if (begins_with_tab(line_in(text, line)))
     return "tabs are not allowed for indentation; use spaces";
   if (line_in(text, line).starts_with("```")) return "``` is Markdown syntax; remove this line";
   for (const int near : {line, line - 1}) {
-    // Only these bytes are shown, since the line may hold a secret.
-    std::string others;
-    if (near > 0)
-      std::ranges::remove_copy_if(line_in(text, near), std::back_inserter(others),
-                                  absl::ascii_isascii);
-    if (!others.empty())
-      return fmt::format("{}; line {} contains a character that is not ASCII{}", error.msg, near,
-                         bytes_hint(others.substr(0, utf8_length(others))));
+    const auto sign = near > 0 ? first_punctuation(line_in(text, near)) : std::string_view();
+    if (!sign.empty())
+      return fmt::format("{}; line {} contains a character that is not ASCII{}", message_of(error),
+                         near, bytes_hint(sign));
   }
-  return error.msg;
+  return message_of(error);
 }
 
 }  // namespace

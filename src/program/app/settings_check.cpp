@@ -41,19 +41,20 @@ Error not_found(std::string message) {
   return {ErrorCode::kNotFound, std::move(message), Cause::kLocal};
 }
 
-Result<std::string> locate(const std::string& program) {
+// `name` stands for a program that does not exist.
+Result<std::string> locate(const std::string& program, std::string_view name) {
   if (os::has_directory(program)) {
     if (auto file = os::as_program(program); !file.empty()) return file;
     std::error_code failure;
     const bool exists = std::filesystem::exists(program, failure);
-    return not_found(
-        fmt::format("{} {}", program, exists ? "cannot be executed" : "does not exist"));
+    return not_found(exists ? program + " cannot be executed"
+                            : fmt::format("{} does not exist", name));
   }
   auto directories = os::program_directories();
   if (os::kPlatform == os::Platform::kLinux)
     directories.insert(directories.end(), kServicePath.begin(), kServicePath.end());
   if (auto file = os::find_program(program, directories); !file.empty()) return file;
-  return not_found(fmt::format("{} was not found in PATH", program));
+  return not_found(fmt::format("{} was not found in PATH", name));
 }
 
 /// The first line of a script has its interpreter and at most one argument.
@@ -73,12 +74,18 @@ std::array<std::string, 2> interpreter_of(const std::string& file) {
 // Errors: `program` does not exist, is not executable, or is a script whose interpreter does not
 // exist. It is not started.
 Result<void> check_program(const std::string& program) {
-  ETCDMON_TRY(const auto file, locate(program));
-  const auto [interpreter, argument] = interpreter_of(file);
+  // What is not a program may be a whole command line, with its token.
+  const auto file = locate(program, "the program in its first entry");
+  if (!file) {
+    const bool has_arguments = program.find(' ') != std::string::npos;
+    return not_found(file.error().message +
+                     (has_arguments ? "; put each argument in an entry of its own" : ""));
+  }
+  const auto [interpreter, argument] = interpreter_of(*file);
   if (interpreter.empty()) return {};
-  auto found = locate(interpreter);
+  auto found = locate(interpreter, interpreter);
   const bool by_name = interpreter.ends_with("/env") && !argument.starts_with('-');
-  if (found && by_name && !argument.empty()) found = locate(argument);
+  if (found && by_name && !argument.empty()) found = locate(argument, argument);
   if (found) return {};
   constexpr auto kNoShell =
       ". This container image has no shell and cannot run scripts: use the image with the -debian "

@@ -18,6 +18,16 @@ config::ValueError exec_command_error(const Secret& word) {
   return word.empty() ? config::ValueError("must not be empty") : std::nullopt;
 }
 
+// The first word may be a whole command line with its token, unless it has been started.
+Outcome outcome_of_failure(Error error, const std::string& program) {
+  constexpr std::string_view kProgram = "the program in the first entry of `command`";
+  // lint: allow(message-search): it masks a secret, and does not branch on the cause
+  const auto at = error.message.rfind(program + ": ");
+  if (error.code != ErrorCode::kDeadlineExceeded && at != std::string::npos)
+    error.message.replace(at, program.size(), kProgram);
+  return outcome_of_error(error);
+}
+
 class Exec final : public Channel {
  public:
   Exec(ExecOptions options, const ChannelDependencies& dependencies)
@@ -32,7 +42,7 @@ class Exec final : public Channel {
                            {"ETCDMON_DEDUP_KEY", notification.dedup_key}};
     auto input = webhook_body(notification, dependencies_.external_url) + "\n";
     const auto ran = co_await async::capture(std::move(program), std::move(input), deadline);
-    if (!ran) co_return outcome_of_error(ran.error());
+    if (!ran) co_return outcome_of_failure(ran.error(), options_.command.front().reveal());
     Outcome outcome{.status = ran->status.code};
     if (ran->status.ok()) co_return outcome;
     outcome.kind =

@@ -1,4 +1,4 @@
-# password_file_missing.yaml:5: etcd.password_file: cannot read /nonexistent/etcd-password: No such file or directory
+# password_file_missing.yaml:5: etcd.password_file: the file was not found; set its path, or put the secret itself in `password`
 etcd:
   endpoints: [etcd1:2379]
   user: root
