@@ -5,7 +5,10 @@
 #include <utility>
 #include <vector>
 
+#include "base/ascii_case.hpp"
 #include "base/base64.hpp"
+#include "base/printable_text.hpp"
+#include "base/trim.hpp"
 #include "base/url.hpp"
 #include "net/percent_encoding.hpp"
 
@@ -26,11 +29,50 @@ bool is_option_name(std::string_view word) {
          (word.starts_with("--") && word.find_first_not_of(kLetters) == std::string_view::npos);
 }
 
+// Such as the value of --retry. It would hide the numbers of an error.
+bool is_small_number(std::string_view word) {
+  return word.size() <= 2 && word.find_first_not_of("0123456789") == std::string_view::npos;
+}
+
+// An IP address is one word.
 bool is_whole_word(std::string_view text, std::size_t begin, std::size_t end) {
-  const auto is_in_word = [text](std::size_t at) {
-    return std::isalnum(static_cast<unsigned char>(text[at])) != 0;
+  const auto is_digit = [text](std::size_t at) {
+    return at < text.size() && std::isdigit(static_cast<unsigned char>(text[at])) != 0;
+  };
+  const auto is_in_word = [&](std::size_t at) {
+    return std::isalnum(static_cast<unsigned char>(text[at])) != 0 ||
+           (text[at] == '.' && at > 0 && is_digit(at - 1) && is_digit(at + 1));
   };
   return (begin == 0 || !is_in_word(begin - 1)) && (end == text.size() || !is_in_word(end));
+}
+
+void mark(std::vector<bool>& is_secret, std::size_t begin, std::size_t size) {
+  std::fill_n(is_secret.begin() + static_cast<std::ptrdiff_t>(begin), size, true);
+}
+
+// As `curl -v` prints them. A program may have them from a file of its own.
+void mark_authorization_headers(std::string_view text, std::vector<bool>& is_secret) {
+  constexpr std::string_view kHeader = "authorization: ";
+  const auto lower = to_lower(text);
+  for (auto at = lower.find(kHeader); at != std::string::npos; at = lower.find(kHeader, at)) {
+    at += kHeader.size();
+    mark(is_secret, at, std::min(text.find_first_of("\"'\r\n", at), text.size()) - at);
+  }
+}
+
+// The last lines that one_line() does not shorten. A progress meter ends its lines with \r.
+std::string last_lines(std::string_view text) {
+  constexpr std::size_t kMaxLength = 200;
+  text = trim(text);
+  if (text.size() > kMaxLength) {
+    const auto first = text.size() - kMaxLength;
+    const auto line_break = text.find_first_of("\r\n", first - 1);
+    text.remove_prefix(line_break == std::string_view::npos ? first : line_break + 1);
+  }
+  auto line = printable_line(text);
+  const auto are_spaces = [](char a, char b) { return a == ' ' && b == ' '; };
+  line.erase(std::ranges::unique(line, are_spaces).begin(), line.end());
+  return std::string(trim(line));
 }
 
 class MaskedChannel final : public Channel {
@@ -74,7 +116,9 @@ void SecretMask::add_section(const config::Schema& schema, const void* options) 
     if (!field.secret) continue;
     add_secret(value.text);
     // Errors name the program of a command.
-    for (std::size_t i = field.name == "command" ? 1 : 0; i < value.children.size(); ++i)
+    const bool is_command = field.name == "command";
+    quotes_end_ = quotes_end_ || is_command;
+    for (std::size_t i = is_command ? 1 : 0; i < value.children.size(); ++i)
       add_secret(value.children[i].text);
   }
   // As in the header of Basic authentication.
@@ -87,7 +131,7 @@ void SecretMask::add_secret(std::string_view value) {
     // Errors name the server.
     const bool is_address =
         !url.scheme.empty() && (part == url.scheme || part == url.host || part == url.port);
-    if (part.empty() || is_address || is_option_name(part)) return;
+    if (part.empty() || is_address || is_option_name(part) || is_small_number(part)) return;
     parts_.emplace(part);
     parts_.insert(net::percent_encoded(part));
   };
@@ -99,16 +143,38 @@ void SecretMask::add_secret(std::string_view value) {
   }
 }
 
-// Secrets may overlap, so all are found before any is replaced.
-std::string SecretMask::masked(std::string_view text, std::size_t min_length) const {
+std::vector<bool> SecretMask::find_parts(std::string_view text, std::size_t min_length) const {
   std::vector<bool> is_secret(text.size());
   for (const auto& part : parts_) {
     if (part.size() < min_length) continue;
     for (auto at = text.find(part); at != std::string_view::npos; at = text.find(part, at + 1)) {
       if (part.size() >= kDistinctLength || is_whole_word(text, at, at + part.size()))
-        std::fill_n(is_secret.begin() + static_cast<std::ptrdiff_t>(at), part.size(), true);
+        mark(is_secret, at, part.size());
     }
   }
+  return is_secret;
+}
+
+// The encoding of a secret depends on the text before it, so the words are decoded.
+void SecretMask::mark_base64(std::string_view text, std::vector<bool>& is_secret) const {
+  constexpr std::string_view kAlphabet =
+      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+  for (auto at = text.find_first_of(kAlphabet); at != std::string_view::npos;) {
+    const auto end = std::min(text.find_first_not_of(kAlphabet, at), text.size());
+    const auto plain = decode_base64(text.substr(at, end - at), Base64::kPlain);
+    // Ordinary words can be decoded too, but not to text.
+    if (plain && end - at >= kDistinctLength && printable_line(*plain) == *plain &&
+        std::ranges::count(find_parts(*plain, 1), true) > 0)
+      mark(is_secret, at, std::min(text.find_first_not_of('=', end), text.size()) - at);
+    at = text.find_first_of(kAlphabet, end);
+  }
+}
+
+// Secrets may overlap, so all are found before any is replaced.
+std::string SecretMask::masked(std::string_view text, std::size_t min_length) const {
+  auto is_secret = find_parts(text, min_length);
+  mark_base64(text, is_secret);
+  mark_authorization_headers(text, is_secret);
   std::string out;
   for (std::size_t i = 0; i < text.size(); ++i) {
     if (!is_secret[i])
@@ -124,7 +190,8 @@ Outcome SecretMask::apply(Outcome outcome) const {
   outcome.why = masked(outcome.why, kDistinctLength);
   for (auto& [recipient, reason] : outcome.undelivered) reason = masked(reason, kDistinctLength);
   // Shortening it first could cut a secret in two.
-  const auto answer = one_line(masked(std::exchange(outcome.answer, {}), 1));
+  const auto whole = masked(std::exchange(outcome.answer, {}), 1);
+  const auto answer = quotes_end_ ? last_lines(whole) : one_line(whole);
   if (!answer.empty()) outcome.why += ": " + answer;
   return outcome;
 }

@@ -5,6 +5,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "config/schema.hpp"
 #include "notify/channel.hpp"
@@ -21,15 +22,19 @@ class SecretMask {
     add_section(config::schema_of<Options>(), &options);
   }
 
-  /// Appends the start of Outcome::answer to Outcome::why, with "<secret>" for each secret.
+  /// Appends the start of Outcome::answer to Outcome::why, with "<secret>" for each secret. Of a
+  /// program's output, it appends the end.
   Outcome apply(Outcome outcome) const;
 
  private:
   void add_section(const config::Schema& schema, const void* options);
   void add_secret(std::string_view value);
+  std::vector<bool> find_parts(std::string_view text, std::size_t min_length) const;
+  void mark_base64(std::string_view text, std::vector<bool>& is_secret) const;
   std::string masked(std::string_view text, std::size_t min_length) const;
 
   std::set<std::string, std::less<>> parts_;
+  bool quotes_end_ = false;
 };
 
 /// The same channel, with the mask applied to all of its outcomes.
