@@ -75,7 +75,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: 'm:8080', channel: slack}
             exp_annotations:
-              summary: Notifications for channel slack have been queued in etcd-monitor for 15 minutes.
+              summary: etcd-monitor has been unable to deliver notifications to slack for 15 minutes.
               runbook_url: http://m:8080/docs/runbooks/ChannelBroken
       - alertname: EtcdMonitorStateNotSaved
         eval_time: 5m

@@ -4,13 +4,37 @@ groups:
   - name: etcd-monitor
     rules:
       - alert: EtcdMonitorMissing
-        # Each monitor that was scraped in the last week, or one alert if there is none.
-        expr: up == 0 and on (job, instance) last_over_time(etcdmon_build_info[7d]) or on () absent(etcdmon_build_info)
+        # Each monitor that was scraped in the last week or is already missing, or one alert if there is none.
+        expr: >-
+          up == 0 and on (job, instance) (last_over_time(etcdmon_build_info[7d]) or ALERTS{alertname="EtcdMonitorMissing"})
+          or on () absent(etcdmon_build_info)
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: 'Prometheus is not receiving data from etcd-monitor{{ with $labels.instance }} at {{ . }}{{ end }}.'
           description: Either its etcd clusters are not being monitored, or the scrape is failing. Run `systemctl status etcd-monitor` on its host, then check the Prometheus targets.
+
+      - alert: EtcdMonitorDisappeared
+        # A target that leaves service discovery has no `up`. Monitors are counted, since a new pod has a new address,
+        # and only a number that has lasted for 15 minutes counts, since a rolling update adds one.
+        expr: >-
+          max_over_time(min_over_time(count by (job, namespace, service) (etcdmon_build_info)[15m:1m])[1d:5m])
+          > (count by (job, namespace, service) (etcdmon_build_info or up == 0 and on (job, instance) last_over_time(etcdmon_build_info[7d]))
+          or 0 * count by (job, namespace, service) (last_over_time(etcdmon_build_info[1d])))
+          and on () etcdmon_build_info
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: 'Prometheus finds fewer monitors in {{ or $labels.service $labels.job }} than the {{ $value }} that it had before.'
+          description: Check that the pods or hosts of etcd-monitor are running. If you have removed one on purpose, silence this alert for a day.
+
+      - alert: EtcdMonitorRestarting
+        # Each start resets the wait of EtcdMonitorMissing.
+        expr: changes(process_start_time_seconds[30m]) >= 4 and on (job, instance) last_over_time(etcdmon_uptime_seconds[30m]) < 600
+        labels: {severity: critical}
+        annotations:
+          summary: 'etcd-monitor at {{ $labels.instance }} has restarted {{ $value }} times in 30 minutes.'
+          description: It may not run long enough to send an alert. Check its log and its memory limit.
 
       - alert: EtcdMonitorStalled
         expr: time() - etcdmon_cluster_view_timestamp_seconds > 120
@@ -29,11 +53,12 @@ groups:
           runbook_url: 'http://{{ $labels.instance }}/docs/runbooks/MonitorIsolated'
 
       - alert: EtcdMonitorCannotNotify
-        expr: etcdmon_outbox_waiting > 0
+        # A notification that is rejected, as by a revoked webhook, does not wait.
+        expr: etcdmon_channel_broken == 1 or etcdmon_outbox_waiting > 0
         for: 15m
         labels: {severity: critical}
         annotations:
-          summary: 'Notifications for channel {{ $labels.channel }} have been queued in etcd-monitor for 15 minutes.'
+          summary: 'etcd-monitor has been unable to deliver notifications to {{ $labels.channel }} for 15 minutes.'
           runbook_url: 'http://{{ $labels.instance }}/docs/runbooks/ChannelBroken'
 
       - alert: EtcdMonitorStateNotSaved

@@ -89,6 +89,9 @@ set_tests_properties(RecordedCauses PROPERTIES LABELS e2e TIMEOUT 300)
 add_test(NAME DefaultAccess COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/default_access_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(DefaultAccess PROPERTIES LABELS e2e TIMEOUT 300)
 
+add_test(NAME SelfRules COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/self_rules_test.py $<TARGET_FILE:etcd-monitor>)
+set_tests_properties(SelfRules PROPERTIES LABELS e2e TIMEOUT 300)
+
 add_test(NAME Doctor COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/doctor_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(Doctor PROPERTIES LABELS e2e TIMEOUT 300)
 

@@ -1,5 +1,6 @@
 #include "app/notifications.hpp"
 
+#include <algorithm>
 #include <set>
 #include <stdexcept>
 #include <utility>
@@ -49,6 +50,19 @@ Result<void> check_transport(net::OutboundTransport& outbound) {
     return {};
   } catch (const std::runtime_error& error) {
     return Error{ErrorCode::kFailedPrecondition, error.what()};
+  }
+}
+
+// Without their subjects, since /metrics may be public.
+void export_alerts(const notify::MonitorAlerts& alerts, metrics::Registry& registry) {
+  for (const auto& rule : alert::rules_about_monitor()) {
+    const auto fires = [name = rule.name](const model::AlertPtr& each) {
+      return each->rule == name && each->state == model::AlertState::kFiring;
+    };
+    registry.gauge("etcdmon_self_alert", "1 while this rule about the monitor itself is firing.",
+                   {{"rule", std::string(rule.name)}}, [&alerts, fires] {
+                     return std::ranges::any_of(*alerts.active(), fires) ? 1.0 : 0.0;
+                   });
   }
 }
 
@@ -138,6 +152,7 @@ Result<void> Notifications::start() {
     parts_.logger.warn("cannot read earlier deliveries", {{"why", loaded.error().message}});
   delivery_.start(broken);
   monitor_alerts_.set_channels(delivery_.health());
+  export_alerts(monitor_alerts_, parts_.registry);
   scope_.spawn("routing", notifier_.run());
   scope_.spawn("alerts about channels", check_channels());
   scope_.spawn("deliveries", forget_old_deliveries());

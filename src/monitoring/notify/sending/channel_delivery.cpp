@@ -4,6 +4,8 @@
 #include <map>
 #include <utility>
 
+#include <fmt/format.h>
+
 namespace etcdmon::notify {
 
 namespace {
@@ -62,6 +64,15 @@ void ChannelDelivery::start_worker(const std::vector<ChannelHealth>& known) {
                      .channel = channel.type->make(*channel.options, dependencies),
                      .timeout = channel.common().timeout,
                      .health = health[channel.name]});
+    parts_.registry.gauge("etcdmon_channel_broken",
+                          "1 if a channel has rejected a notification or failed for "
+                          "`broken_after`, until it delivers one.",
+                          {{"channel", channel.name}}, [this, name = channel.name] {
+                            const auto all = worker_->health();
+                            const auto found =
+                                std::ranges::find(all, name, &ChannelHealth::channel);
+                            return found != all.end() && found->broken ? 1.0 : 0.0;
+                          });
   }
   worker_->start(std::move(lanes), parts_.registry);
 }
@@ -165,12 +176,14 @@ Task<Result<TestMessageResult>> ChannelDelivery::send_test_message(std::string c
   const auto options = options_;
   const auto tested = options.channels.find_channel(channel);
   if (!tested) co_return tested.error();
-  if (testing_) co_return Error{ErrorCode::kUnavailable, "another test is running", Cause::kLocal};
+  if (!testing_.insert(channel).second)
+    co_return Error{ErrorCode::kUnavailable,
+                    fmt::format("a test of {} is already running", channel), Cause::kLocal};
   struct Testing {
-    bool& flag;
-    ~Testing() { flag = false; }
-  } testing{testing_};
-  testing_ = true;
+    std::set<std::string>& channels;
+    const std::string& channel;
+    ~Testing() { channels.erase(channel); }
+  } testing{testing_, channel};
   const auto message = make_test_message(channel, cluster, clock_.now().wall);
   auto result = co_await notify::send_test_message(*tested, options.external_url, parts_.outbound,
                                                    message, deadline);

@@ -58,8 +58,8 @@ class ChannelDelivery {
   /// New notifications are in the outbox.
   void wake() { worker_->wake(); }
   std::vector<ChannelHealth> health() const;
-  /// `cluster` is named in the message. Errors: kUnavailable: another test is running; those of
-  /// ChannelList::find_channel() and notify::send_test_message().
+  /// `cluster` is named in the message. Errors: kUnavailable: a test of this channel is running;
+  /// those of ChannelList::find_channel() and notify::send_test_message().
   Task<Result<TestMessageResult>> send_test_message(std::string channel, std::string cluster,
                                                     Deadline deadline);
 
@@ -80,7 +80,7 @@ class ChannelDelivery {
   std::unique_ptr<DeliveryWorker> worker_;
   std::map<std::string, store::QueueCount> queues_;  ///< by channel, as last counted
   std::set<std::string> stranded_;  ///< channels that are gone, and whose queue has been logged
-  bool testing_ = false;
+  std::set<std::string> testing_;   ///< channels with a running test
   async::TaskScope scope_;
 };
 
