@@ -99,6 +99,13 @@ class Chart(unittest.TestCase):
             for path in files + [folder + "/etcd" for folder in programs]:
                 self.assertTrue(any(path.startswith(folder) for folder in mounted), f"{name}: {path}")
 
+    def test_the_etcd_image_is_mounted_whole(self):
+        """containerd before 2.2 ignores subPath for an image volume."""
+        objects = self.cases["everything"]
+        mount = next(each for each in pod_of(objects)["containers"][0]["volumeMounts"] if each["name"] == "etcd-programs")
+        self.assertNotIn("subPath", mount)
+        self.assertEqual(yaml.safe_load(config_of(objects))["backup"]["verify"]["etcd_dir"], [mount["mountPath"] + "/usr/local/bin"])
+
     def test_pods_are_restricted(self):
         """The rules of Pod Security `restricted`, for every pod except those that need the node."""
         for name, objects in self.cases.items():

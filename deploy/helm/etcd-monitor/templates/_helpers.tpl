@@ -95,7 +95,7 @@ password_file: /run/etcd-monitor/secrets/etcd-password
 {{- $own := deepCopy .Values.config -}}
 {{- $config := dict "storage" (dict "directory" "/var/lib/etcd-monitor") "monitoring" ($distribution.monitoring | default dict) -}}
 {{- if eq .Values.mode "host" }}{{ $_ := set $config "api" (dict "host" "127.0.0.1") }}{{ end -}}
-{{- if .Values.etcdImage }}{{ $_ := set $config "backup" (dict "verify" (dict "etcd_dir" (list "/run/etcd-monitor/programs"))) }}{{ end -}}
+{{- if .Values.etcdImage }}{{ $_ := set $config "backup" (dict "verify" (dict "etcd_dir" (list "/run/etcd-monitor/etcd-image/usr/local/bin"))) }}{{ end -}}
 {{- with .Values.ingress }}{{ if and .enabled .hosts -}}
 {{- $_ := set $config "alerts" (dict "external_url" (printf "%s://%s" (ternary "https" "http" (not (empty .tls))) (first .hosts))) -}}
 {{- end }}{{ end -}}

@@ -32,7 +32,8 @@ envFrom: {{- toYaml . | nindent 2 }}
 - {name: secrets, mountPath: /run/etcd-monitor/secrets, readOnly: true}
 {{- end }}
 {{- if .Values.etcdImage }}
-- {name: etcd-programs, mountPath: /run/etcd-monitor/programs, subPath: usr/local/bin, readOnly: true}
+{{- /* The whole image, because containerd before 2.2 ignores subPath for an image volume. */}}
+- {name: etcd-programs, mountPath: /run/etcd-monitor/etcd-image, readOnly: true}
 {{- end }}
 {{- with .Values.extraVolumeMounts }}
 {{ toYaml . }}
