@@ -5,7 +5,8 @@ on:
   pull_request:
   workflow_call: # the release runs it first
 permissions: {contents: read}
-concurrency: {group: "ci-${{ github.ref }}", cancel-in-progress: true}
+# When the release calls it, github.workflow is that of the release, so a push does not cancel that gate.
+concurrency: {group: "ci-${{ github.workflow }}-${{ github.ref }}", cancel-in-progress: true}
 jobs:
   gate:
     runs-on: ubuntu-24.04
