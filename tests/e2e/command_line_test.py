@@ -290,6 +290,8 @@ class Case(unittest.TestCase):
                 ("history /registry/pods", 2, "use `etcd-monitor ctl history /registry/pods`"), ("history evnts", 2, 'did you mean "events"'),
                 ("history deployment/web", 2, "use `etcd-monitor ctl history deployment/web`"),
                 ("config grafana-dashboard all", 2, "use fleet, cluster or member"),
+                *((line, 2, "an argument is empty") for line in ("token create '' --role=admin", "incident show ''", "silence expire ''",
+                                                                 "repair approve ''", "backup restore-plan ''", "state restore ''")),
                 ("status now", 2, "unexpected argument"), ("status --server=a --endpoints=b", 2, "either")]:
             with self.subTest(line):
                 self.assertIn(message, error := self.error(line, code))
@@ -302,6 +304,11 @@ class Case(unittest.TestCase):
             self.assertEqual(self.output(f"config {words}"), (deploy / path).read_text(encoding="utf-8"))
         alerts = re.findall(r"alert: (\w+)", self.output("config prometheus-rules"))
         self.assertEqual({name[:len("EtcdMonitor")] for name in alerts}, {"EtcdMonitor"}, "others would page twice")
+
+    def test_the_documented_alias_of_etcdctl_names_a_version(self):
+        alias = re.search(r"alias etcdctl='etcd-monitor (.*)'", (Path(__file__).parents[2] / "docs/reference/ctl.md").read_text())[1]
+        self.assertIn("API version: 3.5", self.output(f"{alias} version"))
+        self.assertEqual(self.output(f"{alias} --cluster-name=prod endpoint status").splitlines()[0].count(", "), 9, "the columns of etcdctl 3.5")
 
     def test_a_silence_takes_a_rule_a_member_or_an_alert(self):
         alert = self.api.json("/api/v1/incidents")["incidents"][0]["cause"]

@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "app/state_directory.hpp"
+#include "base/trim.hpp"
 #include "cli/command/command.hpp"
 #include "cli/command/help.hpp"
 #include "cli/command/plugin.hpp"
@@ -103,11 +104,22 @@ Issues with_suggested_values(Issues issues, const Options& options) {
   return issues;
 }
 
+// Any other empty argument is an unset variable of a script, and must not select a default. A token
+// without a name, which earlier releases have stored, must remain revocable.
+bool accepts_empty_argument(const CommandPath& path) {
+  const auto& command = *path.back();
+  return command.takes_rest || command.arguments == "[PREFIX]" || command.arguments == "LINE" ||
+         (path.front()->name == "token" && command.name == "revoke");
+}
+
 void check_arguments(const CommandPath& path, const Words& arguments, Issues& issues) {
   const auto& form = path.back()->arguments;
   const auto named = form.empty() ? 0 : std::ranges::count(form, ' ') + 1;
   if (std::ssize(arguments) < named - std::ranges::count(form, '['))
     issues.push_back({{full_name(path), 0}, {}, "requires " + form});
+  const auto is_blank = [](const std::string& argument) { return trim(argument).empty(); };
+  if (named > 0 && std::ranges::any_of(arguments, is_blank) && !accepts_empty_argument(path))
+    issues.push_back({{full_name(path), 0}, {}, "an argument is empty; it takes " + form});
   if (std::ssize(arguments) > named && form.find("...") == std::string::npos)
     issues.push_back({{*(arguments.begin() + named), 0},
                       {},
