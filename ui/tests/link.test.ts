@@ -1,9 +1,10 @@
 // With default settings, a browser sees the public part until it follows the link of `etcd-monitor open`.
 import { execSync } from "node:child_process";
 import type { Browser } from "playwright-core";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { EtcdCluster, Monitor } from "../dev/cluster.mjs";
 import { accessibilityFaults, openTab, saveScreenshot, startBrowser } from "./browser";
+import { follow, linkTo, statusOf } from "./logins";
 
 let browser: Browser;
 let cluster: EtcdCluster;
@@ -46,4 +47,34 @@ test("the link logs in once, and leads to the page that was asked for", async ()
   await other.page.getByText("This link has expired or has already been used.").waitFor();
   await other.page.goto(wanted);
   await other.page.getByRole("heading", { name: "Log in to see" }).waitFor();
+});
+
+test("a second click logs in, although the browser has discarded the response to the first", async () => {
+  const { page } = await openTab(browser, linkTo(monitor));
+  const form = await page.locator("form").evaluate((element: HTMLFormElement) => ({
+    action: element.action,
+    fields: [...new FormData(element)] as string[][],
+  }));
+  const first = await fetch(form.action, {
+    method: "POST",
+    body: new URLSearchParams(form.fields),
+    redirect: "manual",
+  });
+  expect(first.headers.has("Set-Cookie")).toBe(true);
+  await page.getByRole("button", { name: "Log in" }).click();
+  await page.waitForURL("**/ui/**");
+  expect(await statusOf(page, "/api/v1/alerts")).toBe(200);
+});
+
+test("at a forwarded port, the cookie is not Secure, which Safari would drop", async () => {
+  const behindProxy = await Monitor.start([cluster], {
+    api: { anonymous_role: "" },
+    alerts: { external_url: "https://monitor.example" },
+  });
+  onTestFinished(() => behindProxy.stop());
+  const { page } = await openTab(browser, behindProxy.url);
+  await follow(page, linkTo(behindProxy));
+  expect(page.url()).toContain(behindProxy.url);
+  expect(await page.context().cookies()).toMatchObject([{ secure: false, httpOnly: true }]);
+  expect(await statusOf(page, "/api/v1/alerts")).toBe(200);
 });

@@ -63,6 +63,30 @@ test("an administrator may do all", async () => {
   await page.context().close();
 });
 
+test("a space after the name is ignored", async () => {
+  const { page } = await logIn("ann ", "/ui/settings");
+  await page.getByRole("link", { name: "ann" }).waitFor();
+  await page.context().close();
+});
+
+test("after a wrong password, Back and Reload do not send it again", async () => {
+  const { page } = await openTab(browser, `${url}/auth/login?next=/ui/settings`);
+  for (const password of ["wrong", PASSWORD]) {
+    await page.getByLabel("Name").fill("ann");
+    await page.getByLabel("Password").fill(password);
+    await page.getByRole("button", { name: "Log in" }).click();
+    await page
+      .getByRole(password === PASSWORD ? "navigation" : "alert")
+      .first()
+      .waitFor();
+  }
+  for (const step of [() => page.goBack(), () => page.reload()]) {
+    expect((await step())?.request().method()).toBe("GET");
+    await page.getByText("Logged in as ann.").waitFor();
+  }
+  await page.context().close();
+});
+
 test.each(["light", "dark"] as const)("the login page is part of the dashboard, %s", async (colorScheme) => {
   const { page, errors } = await openTab(browser, `${url}/auth/login`, { colorScheme });
   await page.getByLabel("Name").fill("ann");

@@ -12,6 +12,7 @@
 #include "base/ascii_case.hpp"
 #include "base/base64.hpp"
 #include "base/digest.hpp"
+#include "base/trim.hpp"
 
 namespace etcdmon::auth {
 
@@ -89,6 +90,11 @@ std::string session_basis(const Issuer& issuer) {
   for (const auto& [group, roles] : mapping.roles)
     text += fmt::format("\n{}\t{}", group, fmt::join(roles, "\t"));
   return text;
+}
+
+// Any other name may be a password that was typed into the wrong field.
+std::string known_name(const Users& users, std::string name) {
+  return users.find(name) != nullptr ? std::move(name) : std::string();
 }
 
 std::string_view advice_for(Reason reason) {
@@ -231,6 +237,8 @@ Authenticator::Outcome Authenticator::basic(std::string_view encoded, const net:
 
 Authenticator::Outcome Authenticator::log_in(std::string user, Secret password,
                                              std::string_view remote, Now now) {
+  // Phones add a space after a completed word.
+  if (credentials_.users.find(user) == nullptr) user = std::string(trim(user));
   const auto size = password.reveal().size();
   if (!is_user_name(user) || size == 0 || size > kMostPassword)
     return unauthorised(Reason::kMalformed);
@@ -247,7 +255,7 @@ Authenticator::Outcome Authenticator::log_in(std::string user, Secret password,
                                 "too many failed logins for this user or from this address: wait "
                                 "for the time given in Retry-After",
                                 wait);
-    refusal.who = std::move(user);
+    refusal.who = known_name(credentials_.users, std::move(user));
     return refusal;
   }
   const auto& hash = credentials_.users.password_of(user);
@@ -411,7 +419,7 @@ Refusal Authenticator::bad_token(Reason reason, std::optional<JwtFault> fault) c
 /// The same whether the user exists or not.
 Refusal Authenticator::bad_password(std::string who) const {
   auto refusal = unauthorised(Reason::kBadPassword);
-  refusal.who = std::move(who);
+  refusal.who = known_name(credentials_.users, std::move(who));
   return refusal;
 }
 

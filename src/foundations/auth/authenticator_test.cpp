@@ -212,7 +212,7 @@ TEST_F(AuthenticatorOf, SaysTheSameOfAWrongPasswordAndAnUnknownUser) {
   EXPECT_EQ(first.response.headers, second.response.headers);
   EXPECT_EQ(first.reason, second.reason);
   EXPECT_EQ(first.who, "ann");
-  EXPECT_EQ(second.who, "zoe");
+  EXPECT_EQ(second.who, "") << "an unknown name may be a password";
   // The result of the check does not matter: the user does not exist.
   EXPECT_EQ(std::get<Refusal>(authenticator_.finish(unknown, true, login_time(0s))).reason,
             Reason::kBadPassword);

@@ -21,12 +21,15 @@ Secret LoginLinks::create(SteadyTime now) {
 
 bool LoginLinks::is_valid(std::string_view code, SteadyTime now) const {
   const auto found = std::ranges::find(links_, sha256(code), &Link::digest);
-  return found != links_.end() && now < found->expires;
+  return found != links_.end() && found->used_by.empty() && now < found->expires;
 }
 
-bool LoginLinks::redeem(std::string_view code, SteadyTime now) {
-  if (!is_valid(code, now)) return false;
-  links_.erase(std::ranges::find(links_, sha256(code), &Link::digest));
+bool LoginLinks::redeem(std::string_view code, std::string_view form, SteadyTime now) {
+  const auto found = std::ranges::find(links_, sha256(code), &Link::digest);
+  if (found == links_.end() || now >= found->expires) return false;
+  if (!found->used_by.empty()) return !form.empty() && found->used_by == sha256(form);
+  found->used_by = sha256(form);
+  found->expires = now + kRepeatWithin;
   return true;
 }
 

@@ -8,6 +8,7 @@
 
 #include "base/base64.hpp"
 #include "base/digest.hpp"
+#include "net/endpoint.hpp"
 #include "os/machine.hpp"
 
 namespace etcdmon::api {
@@ -16,6 +17,20 @@ namespace {
 
 constexpr std::string_view kSessionCookie = "etcd-monitor-session-";
 constexpr std::size_t kSessionIdBytes = 32;
+// Browsers accept a cookie with this prefix only from this host, not from others of the domain.
+constexpr std::string_view kHostPrefix = "__Host-";
+
+bool is_plain_loopback(std::string_view address) {
+  const auto endpoint = net::parse_endpoint(address);
+  return endpoint && !endpoint->tls && net::is_loopback(endpoint->host);
+}
+
+// Safari drops a Secure cookie from such an address.
+bool is_for_plain_loopback(const net::Request& request) {
+  return !request.tls && is_plain_loopback(request.header("host").value_or("")) &&
+         !request.header("forwarded") && !request.header("x-forwarded-for") &&
+         !request.header("x-forwarded-proto");
+}
 
 }  // namespace
 
@@ -39,7 +54,7 @@ Task<Result<std::string>> BrowserSessions::open(const net::Request& request, aut
   if (!reply->who)
     co_return Error{ErrorCode::kAborted,
                     "the account or the login settings have just changed: try again"};
-  co_return cookie(std::string(kSessionCookie) + reply->cookie_id, id, options_.keep);
+  co_return cookie(request, std::string(kSessionCookie) + reply->cookie_id, id, options_.keep);
 }
 
 Task<Result<BrowserSessions::Logout>> BrowserSessions::close(
@@ -52,33 +67,34 @@ Task<Result<BrowserSessions::Logout>> BrowserSessions::close(
   if (!reply) co_return std::move(reply).error();
   Logout logout{.had_session = reply->who.has_value(), .unsaved = std::move(reply->unsaved)};
   if (!reply->cookie_id.empty())
-    logout.set_cookie =
-        cookie(std::string(kSessionCookie) + reply->cookie_id, "", std::chrono::seconds(0));
+    logout.set_cookie = cookie(request, std::string(kSessionCookie) + reply->cookie_id, "",
+                               std::chrono::seconds(0));
   co_return logout;
 }
 
-// Browsers accept a cookie with this prefix only from this host, not from others of the domain.
-std::string_view BrowserSessions::host_prefix() const {
-  return options_.secure ? "__Host-" : "";
-}
-
-std::string BrowserSessions::cookie(std::string_view name, std::string_view value,
-                                    std::chrono::seconds lasts) const {
-  return fmt::format("{}{}={}; Path=/; Max-Age={}; HttpOnly; SameSite=Lax{}", host_prefix(), name,
-                     value, lasts.count(), options_.secure ? "; Secure" : "");
+std::string BrowserSessions::cookie(const net::Request& request, std::string_view name,
+                                    std::string_view value, std::chrono::seconds lasts) const {
+  // A proxy on this machine may rewrite `Host`, but `Origin` is the address in the browser.
+  const bool is_local =
+      is_for_plain_loopback(request) && is_plain_loopback(request.header("origin").value_or(""));
+  const bool is_secure = options_.secure && !is_local;
+  return fmt::format("{}{}={}; Path=/; Max-Age={}; HttpOnly; SameSite=Lax{}",
+                     is_secure ? kHostPrefix : "", name, value, lasts.count(),
+                     is_secure ? "; Secure" : "");
 }
 
 std::vector<net::HttpField> BrowserSessions::cookies_of(const net::Request& request,
                                                         std::string_view prefix) const {
-  const auto wanted = fmt::format("{}{}", host_prefix(), prefix);
+  const bool accepts_plain = !options_.secure || is_for_plain_loopback(request);
   std::vector<net::HttpField> found;
   auto cookies = request.header("cookie").value_or("");
   while (!cookies.empty()) {
     const auto end = std::min(cookies.find(';'), cookies.size());
     auto one = cookies.substr(0, end);
     cookies.remove_prefix(std::min(cookies.find_first_not_of("; ", end), cookies.size()));
-    if (!one.starts_with(wanted)) continue;
-    one.remove_prefix(host_prefix().size());
+    const bool is_secure = options_.secure && one.starts_with(kHostPrefix);
+    if (is_secure) one.remove_prefix(kHostPrefix.size());
+    if (!one.starts_with(prefix) || !(is_secure || accepts_plain)) continue;
     if (const auto equals = one.find('='); equals != std::string_view::npos)
       found.push_back({std::string(one.substr(0, equals)), std::string(one.substr(equals + 1))});
   }

@@ -25,7 +25,8 @@ class BrowserSessions {
  public:
   struct Options {
     std::chrono::seconds keep{std::chrono::hours(12)};
-    /// Whether browsers send cookies over https only and accept them only from this host.
+    /// Whether browsers send cookies over https only and accept them only from this host. It does
+    /// not apply to http://localhost, as with a forwarded port.
     bool secure = true;
   };
   struct Logout {
@@ -46,7 +47,7 @@ class BrowserSessions {
 
   /// The value of `Set-Cookie` for a cookie that is hidden from scripts and other sites. If `lasts`
   /// is 0, it deletes the cookie.
-  std::string cookie(std::string_view name, std::string_view value,
+  std::string cookie(const net::Request& request, std::string_view name, std::string_view value,
                      std::chrono::seconds lasts) const;
   /// The cookies of the request whose names begin with `prefix`, oldest first. The names are those
   /// that cookie() takes.
@@ -54,7 +55,6 @@ class BrowserSessions {
                                          std::string_view prefix) const;
 
  private:
-  std::string_view host_prefix() const;
   std::vector<std::string> digests_of(const net::Request& request) const;
 
   SessionStore& store_;

@@ -46,13 +46,15 @@ class SessionKeeper {
   }
 
   /// Returns the value of `Set-Cookie`.
-  std::string log_in() {
+  std::string log_in(const net::Request& request = {}) {
     const auto who = auth::local_identity(auth::Proof::kLink);
     const auto proof = access_->authenticator()->proof_of(who, "");
-    return run(access_->sessions().open(net::Request(), who, proof));
+    return run(access_->sessions().open(request, who, proof));
   }
-  bool knows(const std::string& set_cookie) {
-    return run(access_->sessions().find(bringing(set_cookie))).has_value();
+  bool knows(const std::string& set_cookie, const std::string& host = "monitor.example") {
+    auto request = bringing(set_cookie);
+    request.headers.push_back({"Host", host});
+    return run(access_->sessions().find(request)).has_value();
   }
   BrowserSessions::Logout log_out(const std::string& set_cookie) {
     return run(access_->sessions().close(bringing(set_cookie), std::nullopt));
@@ -114,6 +116,30 @@ TEST(BrowserSessions, HavePlainCookiesWithoutTls) {
   const auto cookie = monitor.log_in();
   EXPECT_THAT(cookie, AllOf(StartsWith("etcd-monitor-session-"), Not(HasSubstr("Secure"))));
   EXPECT_TRUE(monitor.knows(cookie));
+}
+
+TEST(BrowserSessions, HavePlainCookiesOnlyAtAForwardedPort) {
+  const struct {
+    std::vector<net::HttpField> headers;
+    bool is_secure;
+  } table[] = {
+      {{{"Host", "localhost:8080"}, {"Origin", "http://localhost:8080"}}, false},
+      {{{"Host", "127.0.0.1:9"}, {"Origin", "http://127.0.0.1:9"}}, false},
+      {{{"Host", "[::1]:9"}, {"Origin", "http://[::1]:9"}}, false},
+      {{{"Host", "127.0.0.1:8080"}, {"Origin", "https://monitor.example"}}, true},
+      {{{"Host", "127.0.0.1:8080"}, {"Origin", "https://localhost"}}, true},
+      {{{"Host", "127.0.0.1:8080"}}, true},
+      {{{"Host", "monitor.example"}, {"Origin", "http://localhost"}}, true},
+      {{{"Host", "localhost"}, {"Origin", "http://localhost"}, {"X-Forwarded-For", "a"}}, true}};
+  SessionKeeper monitor;
+  for (const auto& [headers, is_secure] : table) {
+    net::Request request;
+    request.headers = headers;
+    const auto cookie = monitor.log_in(request);
+    EXPECT_EQ(cookie.ends_with("; Secure"), is_secure) << headers.back().value;
+    EXPECT_EQ(monitor.knows(cookie), is_secure) << headers.back().value;
+    EXPECT_TRUE(monitor.knows(cookie, "localhost:8080"));
+  }
 }
 
 TEST(BrowserSessions, KeepTheirNameAndTheirLogoutsAcrossARestart) {

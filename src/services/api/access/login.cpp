@@ -11,6 +11,7 @@
 #include "api/http/parameters.hpp"
 #include "api/http/request_origin.hpp"
 #include "base/ascii_case.hpp"
+#include "base/base64.hpp"
 #include "base/json_writer.hpp"
 #include "net/endpoint.hpp"
 #include "net/percent_encoding.hpp"
@@ -28,6 +29,15 @@ constexpr std::string_view kLoginCookie = "etcd-monitor-login-";
 constexpr std::chrono::hours kLoginTimeout{24};
 // The cookies of abandoned logins must not fill the request header.
 constexpr std::size_t kMostUnfinishedLogins = 8;
+// Takes the typed name to the form of the next attempt. In the URL, it would stay in the history
+// and in the logs of proxies, and it may be a password.
+constexpr std::string_view kNameCookie = "etcd-monitor-name";
+constexpr std::chrono::seconds kNameCookieLasts{10};
+constexpr std::size_t kLongestKeptName = 255;
+
+std::string_view describe_failed_login(bool is_throttled) {
+  return is_throttled ? "Too many logins: try again later." : "Invalid user name or password.";
+}
 
 Response redirect(std::string where) {
   Response response;
@@ -73,7 +83,8 @@ const auth::Identity* session_user(const Request& request, const Caller& caller)
   return who->how == auth::Proof::kLink || !request.header("authorization") ? who : nullptr;
 }
 
-// Browsers ignore a secure cookie that arrives over plain HTTP, except from their own machine.
+// Browsers ignore a secure cookie that arrives over plain HTTP. On their own machine, they get a
+// plain one.
 bool would_lose_cookie(const Request& request, const PublicUrl& url) {
   const auto origin = net::parse_endpoint(request.header("origin").value_or(""));
   return url.external_url.starts_with("https://") && origin && origin->scheme_given &&
@@ -164,6 +175,12 @@ Task<Response> Login::show_form(const Request& request, const Caller& caller) {
   const Attempt attempt{.next = next_of(request)};
   if (const auto* const who = session_user(request, caller))
     co_return account_page(request, who->subject, attempt.next);
+  if (const auto failure = request.parameter("failed")) {
+    const auto names = access_.sessions().cookies_of(request, kNameCookie);
+    const auto name = decode_base64(names.empty() ? "" : names.back().value);
+    co_return login_page(request, 200, describe_failed_login(*failure == "throttled"),
+                         {.next = attempt.next, .user = name.value_or("")});
+  }
   std::vector<std::size_t> offered;
   for (std::size_t i = 0; i < issuers_.all().size(); ++i) {
     if (has_browser_login(i)) offered.push_back(i);
@@ -202,11 +219,13 @@ Task<Response> Login::redirect_to_issuer(const Request& request, std::size_t iss
   if (client.scope.empty()) client.scope = OidcLogin::usual_scope(places->scopes);
   auto response = redirect(login.authorization_url(places->authorization, client));
   const auto& sessions = access_.sessions();
-  response.headers.push_back({"Set-Cookie", sessions.cookie(login_cookie_name(login.state()),
-                                                            login.cookie(), kLoginTimeout)});
+  response.headers.push_back(
+      {"Set-Cookie",
+       sessions.cookie(request, login_cookie_name(login.state()), login.cookie(), kLoginTimeout)});
   const auto unfinished = sessions.cookies_of(request, kLoginCookie);
   for (std::size_t i = 0; i + kMostUnfinishedLogins <= unfinished.size(); ++i)
-    response.headers.push_back({"Set-Cookie", sessions.cookie(unfinished[i].name, "", {})});
+    response.headers.push_back(
+        {"Set-Cookie", sessions.cookie(request, unfinished[i].name, "", {})});
   co_return response;
 }
 
@@ -230,7 +249,10 @@ Task<Response> Login::log_in(const Request& request) {
         400, fmt::format("Logins require HTTPS, because alerts.external_url is {}.", root), link,
         "Continue there");
   }
-  if (code) co_return co_await log_in_with_link(request, std::string(*code));
+  if (code) {
+    std::string page(form.parameter("form").value_or(""));
+    co_return co_await log_in_with_link(request, std::string(*code), std::move(page));
+  }
   std::string user(form.parameter("user").value_or(""));
   Secret password{std::string(form.parameter("password").value_or(""))};
   co_return co_await log_in_with_password(request, std::move(user), std::move(password));
@@ -244,10 +266,10 @@ Task<Response> Login::log_in_with_password(const Request& request, std::string u
   auto verdict = co_await access_.log_in(request, std::move(user), std::move(password));
   if (const auto* refusal = std::get_if<auth::Refusal>(&verdict)) {
     const int status = refusal->response.status;
-    auto response = refuse(
-        request, status,
-        status == 429 ? "Too many logins: try again later." : "Invalid user name or password.",
-        attempt);
+    // Only browsers send `Origin`.
+    if (accepts_html(request) && request.header("origin"))
+      co_return to_next_attempt(request, status == 429, attempt);
+    auto response = refuse(request, status, describe_failed_login(status == 429), attempt);
     for (const auto& field : refusal->response.headers) {
       // For "Basic", the browser would open its own login dialog over the page.
       if (field.name == "Retry-After" || field.value.starts_with("Bearer "))
@@ -256,6 +278,16 @@ Task<Response> Login::log_in_with_password(const Request& request, std::string u
     co_return response;
   }
   co_return co_await start_session(request, std::get<auth::Identity>(verdict), "", attempt);
+}
+
+// As the response to the POST, the form would make Back and Reload send the password again.
+Response Login::to_next_attempt(const Request& request, bool is_throttled, const Attempt& attempt) {
+  auto response = redirect(fmt::format("{}&failed={}", with_next("login", attempt.next),
+                                       is_throttled ? "throttled" : "password"));
+  const auto name = encode_base64(attempt.user.substr(0, kLongestKeptName));
+  response.headers.push_back(
+      {"Set-Cookie", access_.sessions().cookie(request, kNameCookie, name, kNameCookieLasts)});
+  return response;
 }
 
 Task<Response> Login::start_session(const Request& request, auth::Identity who, std::string issuer,
@@ -293,8 +325,8 @@ Response Login::show_link(const Request& request, const Caller& caller) {
   return refuse_link(request);
 }
 
-Task<Response> Login::log_in_with_link(const Request& request, std::string code) {
-  if (!links_.redeem(code, clock_.now().steady)) co_return refuse_link(request);
+Task<Response> Login::log_in_with_link(const Request& request, std::string code, std::string form) {
+  if (!links_.redeem(code, form, clock_.now().steady)) co_return refuse_link(request);
   const auto who = auth::local_identity(auth::Proof::kLink);
   access_.record_login(request, who.subject, who.how, 200);
   const Attempt attempt{.next = next_of(request)};
@@ -323,7 +355,7 @@ Task<Response> Login::handle_callback(const Request& request) {
   }
   auto response = co_await finish_oidc_login(request, *login);
   response.headers.push_back(
-      {"Set-Cookie", access_.sessions().cookie(login_cookie_name(state), "", {})});
+      {"Set-Cookie", access_.sessions().cookie(request, login_cookie_name(state), "", {})});
   co_return response;
 }
 

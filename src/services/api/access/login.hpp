@@ -43,7 +43,10 @@ class Login {
 
   Task<net::Response> log_in_with_password(const net::Request& request, std::string user,
                                            Secret password);
-  Task<net::Response> log_in_with_link(const net::Request& request, std::string code);
+  Task<net::Response> log_in_with_link(const net::Request& request, std::string code,
+                                       std::string form);
+  net::Response to_next_attempt(const net::Request& request, bool is_throttled,
+                                const Attempt& attempt);
   net::Response refuse_link(const net::Request& request);
   bool has_browser_login(std::size_t issuer) const;
   /// The client may be unauthenticated, so only the audit log gets the reason, which may name

@@ -4,8 +4,10 @@
 
 #include "api/http/html_page.hpp"
 #include "api/http/public_url.hpp"
+#include "base/base64.hpp"
 #include "base/html_text.hpp"
 #include "net/percent_encoding.hpp"
+#include "os/machine.hpp"
 
 namespace etcdmon::api {
 
@@ -53,7 +55,7 @@ net::Response login_form_page(const net::Request& request, int status, const Log
   }
   if (!form.issuers.empty()) body += "<hr>\n";
   body += fmt::format(
-      R"(<form method="post" action="login?next={}"><label>Name<input name="user" value="{}" autocomplete="username" required{}></label>
+      R"(<form method="post" action="login?next={}"><label>Name<input name="user" value="{}" autocomplete="username" autocapitalize="none" required{}></label>
 <label>Password<input name="password" type="password" autocomplete="current-password" required{}></label>
 {}<button class="first wide">Log in</button></form>
 <p class="note">Need an account? An administrator can create one with <code>etcd-monitor user add</code>.</p>
@@ -65,13 +67,16 @@ net::Response login_form_page(const net::Request& request, int status, const Log
 
 net::Response login_link_page(const net::Request& request, std::string_view code,
                               std::string_view next) {
+  constexpr std::size_t kFormBytes = 16;  // see LoginLinks::redeem()
   return framed_page(
       200, kLoginTitle,
       fmt::format(
           R"({}<form method="post" action="login?next={}"><input type="hidden" name="code" value="{}">
+<input type="hidden" name="form" value="{}">
 <button class="first wide" autofocus>Log in</button></form>
 )",
-          host_line(request), net::percent_encoded(next), html_escaped(code)));
+          host_line(request), net::percent_encoded(next), html_escaped(code),
+          encode_base64(os::random_bytes(kFormBytes))));
 }
 
 net::Response account_page(const net::Request& request, std::string_view user,
