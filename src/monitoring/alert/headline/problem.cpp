@@ -173,7 +173,7 @@ void describe_other(const Problem& problem, Headline& out) {
   if (has_text(problem)) {
     out.text = problem.method.empty() ? fill(problem.meaning->headline, problem, {}, {})
                                       : fmt::format("{} requests are failing.", problem.method);
-    out.impact = fill(problem.meaning->impact, problem, {}, {});
+    out.impact = fit(problem.meaning->impact, problem, kLongestImpact);
     if (!has_own_impact(problem) && problem.otherwise != kApplicationsWork)
       out.impact = problem.otherwise;
   } else if (problem.rule.empty()) {

@@ -42,7 +42,7 @@ Rule slow_disk(std::string_view name, std::string_view help, const Limits& limit
           .values = {.look_back = 5min},
           .problem = ProblemKind::kSlowDisk,
           .meaning = {.headline = "A disk is slow.",
-                      .impact = "Writes may be slow.",
+                      .impact = "The disk of {members} may be delaying writes.",
                       .past = {"A disk was slow.", "Writes may have been slow for {lasted}."}},
           .ended = {Condition::kMemberHasLoad,
                     "The disk of {subject} of {cluster} is fast again. It was slow for "
