@@ -87,6 +87,7 @@ function open(name, headline, alerts, isAcknowledged) {
         : null,
     unavailable_seconds: headline.text === "Quorum is lost." ? 600 : headline.tone === "unknown" ? null : 0,
     rank: 0,
+    outage_count: headline.text === "Quorum is lost." ? 1 : headline.tone === "unknown" ? null : 0,
     alert_count: alerts.length,
     alerts: alerts.map((alert) => alert.id),
   };

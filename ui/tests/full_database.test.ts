@@ -68,5 +68,6 @@ test("when the database fills again, the incident has the present cause", async 
   const cause = page.locator(".incident .next > div", { has: page.getByRole("heading", { name: /cause/i }) });
   await expect.poll(() => cause.innerText(), PATIENT).toContain("/second/");
   expect(await cause.innerText()).not.toMatch(/\/first\/|ended/);
+  await page.locator("section", { hasText: "Earlier outages" }).getByText("/first/").waitFor();
   await saveScreenshot(page, "full-again");
 }, 300_000);

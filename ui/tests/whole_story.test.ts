@@ -1,6 +1,17 @@
 // A page does not drop a part of what the monitor knows, and does not say "none" where something waits.
 import { expect, test } from "vitest";
-import type { Alerts, Backups, ClusterStatus, Event, Events, Incidents, Members, Repairs } from "../src/data/types";
+import type {
+  Alerts,
+  Backups,
+  ClusterStatus,
+  Event,
+  Events,
+  IncidentStory,
+  Incidents,
+  Members,
+  Repairs,
+} from "../src/data/types";
+import { incidentId } from "./fake_incidents.mjs";
 import { changeAnswers, expectUsable, fakePages } from "./fake_pages";
 
 const open = fakePages();
@@ -24,6 +35,27 @@ test("Events has a failed delivery and the later one, each at its time", async (
     "Could not notify webhook: QuorumLost",
     "QuorumLost",
   ]);
+  await page.context().close();
+});
+
+test("an incident with two outages has the cause of each, also in its text", async () => {
+  const causes = ["infra1 and infra2 are down.", "infra2 and infra3 are down."];
+  const outages = causes.map((cause, index) => ({
+    since: ago(300 - 100 * index),
+    until: ago(270 - 100 * index),
+    seconds: 30,
+    cause,
+    certainty: "certain" as const,
+  }));
+  const id = incidentId("ledger");
+  const { page } = await open(`/ui/incidents/${id}`, async (page) => {
+    await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+    await changeAnswers<IncidentStory>(page, `/api/v1/incidents/${id}`, () => ({ outages }));
+  });
+  await page.getByRole("button", { name: "Copy as text" }).click();
+  const copied = await page.evaluate(() => navigator.clipboard.readText());
+  for (const text of [await page.locator(".incident").innerText(), copied])
+    for (const cause of causes) expect(text).toContain(`for 30 s. Cause: ${cause}`);
   await page.context().close();
 });
 

@@ -71,6 +71,7 @@ export type Incident = Schemas["Incident"];
 export type Incidents = Schemas["Incidents"];
 export type IncidentStory = Omit<Schemas["IncidentStory"], "alerts"> & { alerts: Alert[] };
 export type IncidentEvidence = Schemas["IncidentEvidence"];
+export type IncidentOutage = Schemas["IncidentOutage"];
 export type IncidentChart = Schemas["IncidentChart"];
 export type IncidentFact = Schemas["IncidentFact"];
 

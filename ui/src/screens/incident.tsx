@@ -23,7 +23,7 @@ import { firstLine, resolutionText } from "../text/incident";
 import { sentence } from "../text/sentence";
 import { parse, zone } from "../text/time";
 import { SilenceForm } from "./alerts/silence_form";
-import { Cause } from "./incident/cause";
+import { Cause, EarlierOutages } from "./incident/cause";
 import { Timeline } from "./incident/timeline";
 import { Times } from "./incident/times";
 import { EndedTop, OpenTop } from "./incident/top";
@@ -117,6 +117,7 @@ function Incident({ story }: { story: IncidentStory }) {
         <Cause story={story} />
         {(hasEnded || isOver) && <End story={story} />}
       </div>
+      <EarlierOutages story={story} />
       <div className={story.charts.length > 0 ? "split section grow" : "section grow"}>
         {story.charts.length > 0 && (
           <WhatChanged cluster={story.cluster} charts={story.charts} marks={marks}>

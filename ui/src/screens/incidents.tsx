@@ -76,6 +76,7 @@ function Row({ incident, now }: { incident: Incident; now: number }) {
         ) : (
           lengthText(incident, without)
         )}
+        {(incident.outage_count ?? 0) > 1 && <span className="second"> in {incident.outage_count} outages</span>}
       </td>
       <td>
         {acknowledgement ? (
@@ -134,8 +135,12 @@ function Table({ incidents, isSearch }: { incidents: readonly Incident[]; isSear
           <th>Cluster</th>
           <th>What happened</th>
           <th>Started</th>
-          <th className="num">Duration</th>
-          <th className="num">Write outage</th>
+          <th className="num" title="From the first start of the problem to its last end">
+            Duration
+          </th>
+          <th className="num" title="How long all writes failed, in total">
+            Write outage
+          </th>
           <th>Acknowledged by</th>
         </tr>
       </thead>

@@ -1,6 +1,6 @@
 // An incident as text for a chat or a ticket.
-import type { Headline, Incident, IncidentStory } from "../data/types";
-import { parse, since, utc, zone } from "./time";
+import type { Headline, Incident, IncidentOutage, IncidentStory } from "../data/types";
+import { moment, parse, since, utc, zone } from "./time";
 import { exact, UNKNOWN } from "./units";
 
 const MARKS: Record<Headline["tone"], string> = { critical: "✕ ", warning: "▲ ", notice: "▲ ", unknown: "? ", ok: "" };
@@ -44,6 +44,18 @@ export const causeLabel = (cause: { certainty: keyof typeof CAUSE_LABELS } | nul
 export const currentCause = ({ likely_cause: cause }: Pick<IncidentStory, "likely_cause">) =>
   cause?.ended_at ? null : cause;
 
+/** The outages of an incident that has several: its cause is only that of one. An older monitor lists none. */
+export const severalOutages = ({ outages = [] }: Pick<IncidentStory, "outages">) => (outages.length > 1 ? outages : []);
+
+/** "14:02:07, for 29 s" */
+export function outageTime({ since: from, seconds }: IncidentOutage, now: number): string {
+  const start = moment(parse(from) ?? now, now);
+  return seconds === null ? `Since ${start}` : `At ${start}, for ${exact(seconds)}`;
+}
+
+export const outageCause = ({ cause, certainty }: IncidentOutage): string =>
+  cause && certainty ? `${causeLabel({ certainty })}: ${cause}` : "No cause was diagnosed.";
+
 /** The monitor looks for what has ended an incident within this time. */
 const ANALYSED_WITHIN = 120_000;
 
@@ -57,9 +69,12 @@ export function resolutionText(story: Pick<IncidentStory, "ended_by" | "ended_at
 export function incidentText(incident: IncidentStory, link: string, now: number): string {
   const { acknowledgement, ended_at: ended, likely_cause: cause, next, ended_by: end } = incident;
   const people = acknowledgement ? `${acknowledgement.by} is working on it.` : "Not acknowledged.";
+  const outages = severalOutages(incident);
   const lines = [
     firstLine(incident, now),
-    cause && `${causeLabel(cause)}${cause.ended_at && !ended ? " (ended)" : ""}: ${cause.text}`,
+    outages.length > 0 && `${outages.length} outages (times in ${zone(now)}):`,
+    ...outages.map((outage) => `- ${outageTime(outage, now)}. ${outageCause(outage)}`),
+    outages.length === 0 && cause && `${causeLabel(cause)}${cause.ended_at && !ended ? " (ended)" : ""}: ${cause.text}`,
     ended ? end && `Resolution: ${end}` : next && `Next step: ${next.text}`,
     !ended && people,
     link,

@@ -125,8 +125,28 @@ class IncidentPage {
     return text + ".";
   }
 
+  void add_outages() {
+    for (const auto& outage : story_.outages) {
+      const auto start = times_.of(outage.since.value_or(started_));
+      const std::chrono::duration<double> length(outage.seconds.value_or(0));
+      const auto when =
+          outage.seconds ? fmt::format("at {}, for {}", start,
+                                       exact_duration(std::chrono::duration_cast<Duration>(length)))
+                         : "since " + start;
+      out_ += prose(fmt::format("  Outage {}. ", when),
+                    outage.cause.empty()
+                        ? "The cause is not known."
+                        : fmt::format("{}: {}", cause_label(outage.certainty), outage.cause),
+                    4);
+    }
+  }
+
   void add_cause() {
     const auto& cause = story_.likely_cause;
+    if (story_.outages.size() > 1) {
+      add_outages();
+      if (cause.text.empty() || cause.ended_at) return;
+    }
     if (cause.text.empty()) {
       line("  The cause is not known.");
       for (const auto& change : story_.changes)

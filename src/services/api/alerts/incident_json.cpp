@@ -185,6 +185,10 @@ void write_incident(JsonWriter& out, const Incident& incident,
   const auto unavailable = times.without_writes;
   out.member("unavailable_seconds",
              unavailable ? std::optional(std::round(rest::seconds(*unavailable))) : std::nullopt);
+  const auto& outages = incident.outages;
+  out.member("outage_count",
+             unavailable ? std::optional(outages->ended.size() + (outages->ongoing_since ? 1 : 0))
+                         : std::nullopt);
   out.member("alert_count", incident.alerts.size());
 }
 
@@ -212,6 +216,19 @@ void write_timeline(JsonWriter& out, const std::vector<insight::TimelineEntry>& 
     out.member("kind", name_of(entry.kind)).member("severity", name_of(entry.severity));
     out.member("text", entry.text).member_or_null("by", entry.by);
     out.member("of_other_incident", entry.of_other_incident).end_object();
+  }
+  out.end_array();
+}
+
+void write_outages(JsonWriter& out, const std::vector<insight::ExplainedOutage>& outages) {
+  out.key("outages").begin_array();
+  for (const auto& [since, until, cause] : outages) {
+    out.begin_object();
+    rest::write_time(out, "since", since);
+    rest::write_time(out, "until", until);
+    write_seconds(out, "seconds", until ? std::optional<Duration>(*until - since) : std::nullopt);
+    out.member_or_null("cause", cause.text);
+    out.member_or_null("certainty", cause.is_known() ? name_of(cause.certainty) : "").end_object();
   }
   out.end_array();
 }

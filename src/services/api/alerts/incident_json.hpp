@@ -12,6 +12,7 @@
 #include "base/json_writer.hpp"
 #include "insight/incident/charts.hpp"
 #include "insight/incident/facts.hpp"
+#include "insight/incident/outages.hpp"
 #include "interfaces/view_source.hpp"
 #include "model/conclusion.hpp"
 #include "model/headline.hpp"
@@ -57,6 +58,7 @@ void write_incident(JsonWriter& out, const model::Incident& incident,
 void write_notified(JsonWriter& out, const model::Incident& incident,
                     const std::vector<store::Attempt>& attempts, WallTime now);
 void write_timeline(JsonWriter& out, const std::vector<insight::TimelineEntry>& timeline);
+void write_outages(JsonWriter& out, const std::vector<insight::ExplainedOutage>& outages);
 void write_facts(JsonWriter& out, const std::vector<insight::IncidentFact>& facts);
 /// Metrics that show the incident, with the time range that they are shown for.
 void write_charts(JsonWriter& out, const insight::IncidentCharts& shown);

@@ -303,6 +303,7 @@ Task<Response> Incidents::show(const Request& request, const Caller& caller, std
                           : sources_.objectives.error_budget(incident->cluster);
   write_budget(out, budget);
   write_timeline(out, insight::make_timeline(*incident, *logs));
+  write_outages(out, insight::outages_of(*incident, records));
   write_facts(out, insight::facts_of(*incident, *logs, records));
   if (sources_.keeps_metrics && !alert::is_about_monitor(incident->effect.rule))
     write_charts(out, insight::charts_of(*incident, now, neighbours.last_end_before()));

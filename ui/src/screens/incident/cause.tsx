@@ -3,8 +3,8 @@ import { useState } from "react";
 import { Explanation } from "../../components/explanation";
 import { THIS_MONITOR } from "../../data/cluster";
 import { MINUTE, useNow } from "../../data/page";
-import type { IncidentEvidence, IncidentStory } from "../../data/types";
-import { causeLabel } from "../../text/incident";
+import type { IncidentEvidence, IncidentOutage, IncidentStory } from "../../data/types";
+import { causeLabel, currentCause, outageCause, outageTime, severalOutages } from "../../text/incident";
 import { moment, parse, utc } from "../../text/time";
 import { digits, duration, size } from "../../text/units";
 
@@ -41,16 +41,38 @@ function Evidence({ evidence, now }: { evidence: IncidentEvidence; now: number }
   );
 }
 
-export function Cause({ story }: { story: IncidentStory }) {
+const FIRST_OUTAGES = 5;
+
+function Outages({ title, outages }: { title: string; outages: readonly IncidentOutage[] }) {
   const now = useNow(MINUTE);
-  const [explaining, setExplaining] = useState(false);
-  const { likely_cause: cause, cluster, headline, started_at: started } = story;
+  const [showsAll, setShowsAll] = useState(false);
+  const shown = showsAll ? outages : outages.slice(-FIRST_OUTAGES);
+  return (
+    <>
+      <h2>{title}</h2>
+      {shown.length < outages.length && (
+        <button type="button" className="plain" onClick={() => setShowsAll(true)}>
+          Show the earlier ones
+        </button>
+      )}
+      {shown.map((outage) => (
+        <p key={outage.since}>
+          <b>{outageTime(outage, now)}.</b> {outageCause(outage)}
+        </p>
+      ))}
+    </>
+  );
+}
+
+function Diagnosis({ story }: { story: IncidentStory }) {
+  const now = useNow(MINUTE);
+  const { likely_cause: cause } = story;
   const evidence = cause?.evidence ?? story.changes ?? [];
   const none = story.ended_at === null ? "No cause has been diagnosed yet." : "No cause was diagnosed.";
   const text = cause ? cause.text : `${none}${evidence.length > 0 ? " Meanwhile:" : ""}`;
   const ended = parse(cause?.ended_at ?? null);
   return (
-    <div>
+    <>
       <h2>
         {causeLabel(cause)}
         {ended !== undefined && <small> ended {moment(ended, now)}</small>}
@@ -67,6 +89,33 @@ export function Cause({ story }: { story: IncidentStory }) {
             ))}
           </tbody>
         </table>
+      )}
+    </>
+  );
+}
+
+/** While a cause is current, it has the place of the outages. */
+export function EarlierOutages({ story }: { story: IncidentStory }) {
+  const ended = severalOutages(story).filter(({ until }) => until !== null);
+  if (!currentCause(story) || ended.length === 0) return null;
+  return (
+    <section className="section">
+      <Outages title="Earlier outages" outages={ended} />
+    </section>
+  );
+}
+
+export function Cause({ story }: { story: IncidentStory }) {
+  const now = useNow(MINUTE);
+  const [explaining, setExplaining] = useState(false);
+  const { cluster, headline, started_at: started } = story;
+  const outages = severalOutages(story);
+  return (
+    <div>
+      {outages.length === 0 || currentCause(story) ? (
+        <Diagnosis story={story} />
+      ) : (
+        <Outages title={`${outages.length} outages`} outages={outages} />
       )}
       {cluster !== THIS_MONITOR && (
         <button type="button" className="plain" aria-expanded={explaining} onClick={() => setExplaining(!explaining)}>

@@ -1,0 +1,48 @@
+#include "insight/incident/outages.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+#include "alert/cause/explains.hpp"
+#include "alert/engine_state.hpp"
+#include "alert/headline/headline.hpp"
+
+namespace etcdmon::insight {
+
+namespace {
+
+model::Diagnosis cause_of_outage(const ExplainedOutage& outage, const model::Incident& incident,
+                                 const IncidentRecords& records) {
+  const auto until = outage.until.value_or(WallTime::max());
+  // One alert may span several outages, so the cause of another one would explain it too.
+  std::vector<model::RecordedCause> meanwhile;
+  std::ranges::copy_if(records.causes, std::back_inserter(meanwhile), [&](const auto& record) {
+    return record.is_cause() && record.overlaps(outage.since, until);
+  });
+  const auto reported = std::ranges::find_if(records.problems, [&](const alert::Problem& problem) {
+    return alert::stops_writes(problem.rule) && problem.since < until &&
+           problem.until.value_or(WallTime::max()) > outage.since;
+  });
+  const bool is_reported = reported != records.problems.end();
+  const auto& rule = is_reported ? reported->rule : incident.effect.rule;
+  const auto& subject = is_reported ? reported->subject : incident.effect.subject;
+  if (!alert::stops_writes(rule)) return {};
+  const auto id = alert::fingerprint(incident.cluster, rule, subject);
+  const auto* const cause =
+      alert::cause_of(alert::ref_of(rule, subject, outage.since, outage.until, id), meanwhile);
+  return cause == nullptr ? model::Diagnosis() : cause->diagnosis;
+}
+
+}  // namespace
+
+std::vector<ExplainedOutage> outages_of(const model::Incident& incident,
+                                        const IncidentRecords& records) {
+  std::vector<ExplainedOutage> outages;
+  if (!incident.outages) return outages;
+  for (const auto& ended : incident.outages->ended) outages.push_back({ended.since, ended.until});
+  if (const auto since = incident.outages->ongoing_since) outages.push_back({.since = *since});
+  for (auto& outage : outages) outage.cause = cause_of_outage(outage, incident, records);
+  return outages;
+}
+
+}  // namespace etcdmon::insight
