@@ -90,9 +90,8 @@ function RunTable({ cluster, rows, shown }: Omit<Props, "runs"> & { rows: readon
             <tr key={run.id} className={run.id === shown ? "selected" : undefined}>
               <td>
                 <Link href={address(cluster, "benchmark", run.id)} data-row>
-                  Run {run.id}
-                </Link>{" "}
-                at <Moment at={run.started_at} now={now} text={since} />
+                  Run {run.id} at <Moment at={run.started_at} now={now} text={since} />
+                </Link>
               </td>
               {cluster === null && <td>{run.cluster}</td>}
               <td className="wrap">
