@@ -357,6 +357,11 @@ class BadDays(BackupCase):
         for text in (shown.stderr, checked.stdout):
             self.assertIn(f"{self.backups}/meta/retention.yaml", text)
         self.assertIn("keep_count: 2", self.backup("list").stdout)
+        self.start_monitor()
+        self.wait("the listing", lambda: self.page("/api/v1/backups").get("recorded_retention") == {"keep_count": "2"})
+        settings = self.api("config")
+        self.assertIn("\n  keep_count: 2\n", settings["text"])
+        self.assertIn("meta/retention.yaml", settings["non_default_text"])
 
     def test_members_that_are_down_are_not_called_learners(self) -> None:
         self.start_cluster(1)

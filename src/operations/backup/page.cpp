@@ -84,7 +84,7 @@ std::string to_json_text(const BackupsPage& page, WallTime now) {
     const auto loss = std::ranges::find(losses, backup.name, &DataLoss::backup);
     if (loss != losses.end()) item["loss_after"] = loss->what;
   }
-  const nlohmann::json value = {
+  nlohmann::json value = {
       {"cluster", page.cluster},
       {"location", text_or_null(page.location)},
       {"rpo_seconds", seconds_of(recovery_point(page, now))},
@@ -100,6 +100,8 @@ std::string to_json_text(const BackupsPage& page, WallTime now) {
       {"deleted", page.deleted},
       {"unread", text_or_null(page.unread)},
       {"backups", backups}};
+  for (const auto& [key, limit] : page.recorded_retention)
+    value["recorded_retention"][std::string(key)] = limit;
   return value.dump(2, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 

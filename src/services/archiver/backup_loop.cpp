@@ -9,7 +9,6 @@
 #include "alert/rules/reported.hpp"
 #include "archiver/archive_findings.hpp"
 #include "archiver/backup_command.hpp"
-#include "archiver/new_backup_text.hpp"
 #include "archiver/restore_step.hpp"
 #include "async/when_all.hpp"
 #include "backup/summary.hpp"
@@ -109,6 +108,7 @@ Task<> BackupLoop::stop() {
 
 void BackupLoop::reload() {
   for (auto& [name, cluster] : clusters_) {
+    apply_recorded_retention(cluster);
     cluster.capture->reload();
     cluster.encryption.check_again();
     cluster.changed.set();
@@ -232,7 +232,7 @@ recovery::BackupState BackupLoop::state(const std::string& name) const {
   if (auto stretches = stored_stretches(has_report ? report.log : cluster.page.changes);
       stretches != cluster.stretches)
     cluster.stretches = std::move(stretches);
-  return {.settings = host_.settings(),
+  return {.settings = settings_of(cluster),
           .records = cluster.page.backups,
           // Until the first listing, it is unknown whether the log already has a deletion.
           .is_saving =
@@ -242,6 +242,25 @@ recovery::BackupState BackupLoop::state(const std::string& name) const {
           .is_listed = cluster.reported.has_value(),
           .covered = cluster.stretches,
           .logged_since = has_report ? capture.logged_since() : std::nullopt};
+}
+
+const backup::BackupSettings& BackupLoop::settings_of(const Cluster& cluster) const {
+  return cluster.settings ? *cluster.settings : host_.settings();
+}
+
+void BackupLoop::apply_recorded_retention(Cluster& cluster) const {
+  cluster.settings.reset();
+  if (cluster.page.recorded_retention.empty()) return;
+  if (auto applied =
+          backup::with_recorded_retention(host_.settings(), cluster.page.recorded_retention))
+    cluster.settings = *std::move(applied);
+}
+
+std::vector<backup::FolderRetention> BackupLoop::recorded_retention() const {
+  std::vector<backup::FolderRetention> folders;
+  for (const auto& [name, cluster] : clusters_)
+    folders.push_back({name, cluster.page.location, cluster.page.recorded_retention});
+  return folders;
 }
 
 Duration BackupLoop::read_interval(const std::string& name) const {
@@ -401,6 +420,7 @@ Task<Result<void>> BackupLoop::read_backups(std::string name) {
   cluster.page.backups = *std::move(records);
   const auto others = cluster.page.changes.other_clusters.size();
   read_storage_facts(*output, cluster.page);
+  apply_recorded_retention(cluster);
   // Backups that turn out to be another cluster's leave the list, but have not vanished.
   if (cluster.page.changes.other_clusters.size() > others) cluster.may_have_fewer = true;
   take_inventory(name, cluster);
@@ -428,7 +448,7 @@ void BackupLoop::update_schedule(Cluster& cluster) const {
 }
 
 void BackupLoop::take_inventory(const std::string& name, Cluster& cluster) {
-  const auto& settings = host_.settings();
+  const auto& settings = settings_of(cluster);
   Inventory::Listing listing{.location = cluster.page.location,
                              .host = settings.directory.empty() ? "" : os::host_name(),
                              .follows_backup = std::exchange(cluster.may_have_fewer, false),
@@ -456,55 +476,6 @@ void BackupLoop::take_inventory(const std::string& name, Cluster& cluster) {
   host_.set_findings(name, alert::kChangeLogShort, find_short_log(cluster.page));
   host_.set_findings(name, alert::kBackupsShared,
                      find_other_cluster(cluster.page, SystemClock{}.now().wall));
-}
-
-void BackupLoop::log_room(const std::string& name, Cluster& cluster) const {
-  // The room follows the size of the backups.
-  const bool awaits_backup = cluster.page.backups.empty() && backs_up_for_changes(host_.settings());
-  if (awaits_backup || !cluster.capture->take_first_start()) return;
-  logger_.info("the change log is new; `backup.changes` limits its room or turns it off",
-               {{"cluster", name},
-                {"location", cluster.page.location},
-                {"room", describe_room(host_.settings(), cluster.page.backups)}});
-}
-
-void BackupLoop::log_warnings(const std::string& name, Cluster& cluster,
-                              std::vector<std::string> warnings) const {
-  for (const auto& warning : warnings) {
-    if (warning != cluster.notice && std::ranges::count(cluster.warnings, warning) == 0)
-      logger_.warn("the backup succeeded with a warning", {{"cluster", name}, {"why", warning}});
-  }
-  cluster.warnings = std::move(warnings);
-}
-
-void BackupLoop::log_wrong_clock(const std::string& name, Cluster& cluster) const {
-  auto notice = clock_notice(cluster.page.backups, SystemClock{}.now().wall);
-  if (!notice.empty() && notice != cluster.notice)
-    logger_.warn("a backup has an incorrect timestamp", {{"cluster", name}, {"why", notice}});
-  cluster.notice = std::move(notice);
-}
-
-void BackupLoop::report_new_backup(const std::string& name, Cluster& cluster) const {
-  const auto& backups = cluster.page.backups;
-  const auto newest = backups.empty() ? WallTime() : backups.front().taken_at;
-  // The clock was set back, and the next backup must have its event.
-  if (cluster.reported && backup::is_from_future(*cluster.reported, SystemClock{}.now().wall))
-    cluster.reported = newest;
-  // If the newest backup was deleted, an older one takes its place in the list.
-  if (cluster.reported && newest > *cluster.reported) {
-    publish_event(name,
-                  describe_new_backup(backups.front(), cluster.capture->tracker().report().log));
-  }
-  cluster.reported = std::max(newest, cluster.reported.value_or(newest));
-}
-
-void BackupLoop::publish_event(const std::string& cluster, std::string text) const {
-  host_.publish({.kind = model::EventKind::kBackupMade,
-                 .severity = model::Severity::kInfo,
-                 .cluster = cluster,
-                 .subject = cluster,
-                 .text = std::move(text),
-                 .at = SystemClock{}.now().wall});
 }
 
 Task<Result<void>> BackupLoop::report(std::string cluster, WallTime at) {

@@ -59,6 +59,8 @@ class BackupLoop : public interfaces::BackupService {
   void list_again(const std::string& name);
   /// Has the capture store what it has received, without waiting for its interval.
   void store_changes(const std::string& name);
+  /// What the last listing of each cluster has found.
+  std::vector<backup::FolderRetention> recorded_retention() const;
   recovery::BackupState state(const std::string& name) const;
   /// For a cluster that has lost its data, or has older data than before. No text: there is none.
   model::Advice restore_step(const std::string& name) const;
@@ -83,6 +85,7 @@ class BackupLoop : public interfaces::BackupService {
  private:
   struct Cluster {
     backup::BackupsPage page{};
+    std::optional<backup::BackupSettings> settings{};  ///< nullopt: those of the host apply
     backup::ScheduleState schedule{};
     Inventory inventory{};
     EncryptionProgress encryption{};
@@ -109,6 +112,9 @@ class BackupLoop : public interfaces::BackupService {
 
   /// With what the capture knows.
   backup::BackupsPage live_page(const Cluster& cluster, WallTime now) const;
+  /// With the retention that the cluster's folder has recorded.
+  const backup::BackupSettings& settings_of(const Cluster& cluster) const;
+  void apply_recorded_retention(Cluster& cluster) const;
   Duration read_interval(const std::string& name) const;
   Task<> serve(std::string name);
   /// Returns when the next backup or verification may be due.

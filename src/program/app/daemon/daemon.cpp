@@ -1,5 +1,6 @@
 #include "app/daemon/daemon.hpp"
 
+#include <algorithm>
 #include <filesystem>
 #include <string>
 #include <utility>
@@ -49,6 +50,18 @@ namespace {
 template <class Part, class... Limit>
 Lifecycle::Stop stop_of(Part& part, Limit... limit) {
   return [&part, limit...] { return part.stop((steady_clock::now() + limit)...); };
+}
+
+api::EffectiveConfiguration effective_configuration(std::string file, const Settings& settings,
+                                                    const archiver::BackupLoop& backups) {
+  auto all = config::dump(settings);
+  auto& section = *std::ranges::find(all.children, "backup", &config::Node::key);
+  std::string comments;
+  for (const auto& note :
+       backup::show_applied_retention(settings.backup, backups.recorded_retention(), section))
+    comments += fmt::format("# {}\n", note);
+  return {std::move(file), comments + config::to_yaml(all),
+          comments + config::to_yaml(config::dump_non_default(settings))};
 }
 
 }  // namespace
@@ -390,10 +403,8 @@ Result<void> Daemon::start_api(api::StandbyClients clients) {
                           .fleet = state_->fleet(),
                           .configuration =
                               [this] {
-                                return api::EffectiveConfiguration{
-                                    invocations_->config_file,
-                                    config::to_yaml(config::dump(settings_)),
-                                    config::to_yaml(config::dump_non_default(settings_))};
+                                return effective_configuration(invocations_->config_file, settings_,
+                                                               *workers_.backups);
                               }},
       api::ApiServerOptions{
           .api = settings_.api,
