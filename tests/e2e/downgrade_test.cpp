@@ -3,6 +3,7 @@
 #include <chrono>
 #include <filesystem>
 #include <map>
+#include <regex>
 #include <set>
 #include <string>
 #include <thread>
@@ -57,6 +58,12 @@ Differences unread_records(const nlohmann::json& today, const nlohmann::json& re
     }
   }
   return unread;
+}
+
+// Releases up to 0.11.0 show the details of an audit entry as a second line of its `what`.
+nlohmann::json without_audit_details(const nlohmann::json& answer) {
+  const std::regex details(R"re(\\n\{\\".*?\\"\})re");
+  return nlohmann::json::parse(std::regex_replace(answer.dump(), details, ""));
 }
 
 class NightlyDowngrade : public ReleaseTest {
@@ -126,8 +133,10 @@ class NightlyDowngrade : public ReleaseTest {
     webhook_.when("/hook", FakeHttpServer::Reply{});
     const auto refused = reports();
     const auto release = start(released_program_);
-    for (const auto& [path, ignored] : answers)
-      EXPECT_THAT(unread_records(stored[path], release.json(path), ignored), IsEmpty()) << path;
+    for (const auto& [path, ignored] : answers) {
+      const auto read = without_audit_details(release.json(path));
+      EXPECT_THAT(unread_records(stored[path], read, ignored), IsEmpty()) << path;
+    }
     EXPECT_THAT(lost_values(values, release.json(metrics)), IsEmpty());
     EXPECT_EQ(kit::fetch(release.url("/api/v1/clusters"), token_).status, 200);
     EXPECT_TRUE(kit::eventually([&] { return reports() > refused; }, 20s))

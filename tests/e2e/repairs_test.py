@@ -36,9 +36,11 @@ class Repairs(RepairCase):
         self.assertIn("defragment: needed, but waiting: an operator has to approve it", self.command("repair", "plan").stdout)
         self.assertIn(f"to approve: etcd-monitor repair approve {proposed['id']}\n", self.command("repair", "list").stdout)
         self.assertEqual(self.alert("RepairProposed")["next"]["command"], f"etcd-monitor repair approve {proposed['id']} --api-port={self.port}")
-        approved = self.command("repair", "approve", proposed["id"])
+        approved = self.command("repair", "approve", proposed["id"], "--comment=agreed with ben")
         self.assertEqual(approved.returncode, 0, approved.stderr)
         done = self.wait_for_state("done")
+        self.assertIn({"cluster": proposed["cluster"], "kind": "defragment", "reason": "agreed with ben"},
+                      [entry["details"] for entry in self.api("audit?type=operation")["entries"]])
         texts = [step["text"] for step in done["steps"]]
         self.assertEqual(len(texts), 4)
         self.assertTrue(texts[2].startswith("move the leader to "), texts)

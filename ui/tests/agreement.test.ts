@@ -244,7 +244,7 @@ test("a refused reload shows in Settings, and its incident requests no cluster",
 test("the audit log names the channel of a test, and finds a part of a name", async () => {
   await world.api("alerts/test", { channel: "webhook" });
   const page = await open("audit?who=Operator");
-  await page.getByRole("row", { name: "/api/v1/alerts/test (webhook) succeeded" }).waitFor();
+  await page.getByRole("row", { name: "sent a test message to webhook succeeded" }).waitFor();
   await page.getByLabel("User").fill("anonymous");
   await page.keyboard.press("Enter");
   await page.getByText("No matching entries").waitFor();

@@ -38,7 +38,7 @@ test("a test of a channel that hangs blames the channel, and is audited as faile
     .waitFor();
   await saveScreenshot(page, "channel-hangs");
   await page.goto(new URL("/ui/audit", page.url()).href);
-  await page.getByRole("row", { name: /alerts\/test.*failed: not delivered to webhook/ }).waitFor();
+  await page.getByRole("row", { name: /a test message.*failed: not delivered to webhook/ }).waitFor();
   expect(errors()).toEqual([]);
   await page.context().close();
 });

@@ -135,12 +135,12 @@ test("a backup is made on request, and the restore command names its configurati
 
 test("the audit log has these changes", async () => {
   await openMore(page, "Audit log");
-  for (const action of ["login", "POST /api/v1/silences", "POST /api/v1/backups"])
+  for (const action of ["logged in", "created a silence", "started a backup"])
     await page
       .getByRole("row", { name: new RegExp(`ann ${action}.*succeeded`) })
       .first()
       .waitFor();
-  expect(await page.getByRole("row", { name: /silences succeeded/ }).count(), "without the previews").toBe(1);
+  expect(await page.getByRole("row", { name: /a silence.*succeeded/ }).count(), "without the previews").toBe(1);
   await page.getByLabel("User").fill("bob");
   await page.keyboard.press("Enter");
   await page.getByText("No matching entries").waitFor();

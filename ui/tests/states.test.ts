@@ -62,7 +62,7 @@ const SCREENS = [
   ["explained", "/ui/c/prod-eu/events?before=2026-12-20T03:12:04Z", "Most likely cause: the disk of infra3 is slow"],
   ["benchmarks", "/ui/c/prod-eu/benchmark?against=3", "Compared with run 3"],
   ["above-limit", "/ui/c/edge-012", "exceeded: warning threshold 2 ms"],
-  ["audit", "/ui/audit", "refused (401)"],
+  ["audit", "/ui/audit", "refused: wrong password"],
   ["monitor", "/ui/settings", "This monitor"],
 ] as const;
 

@@ -4,39 +4,88 @@ import { setParameters, useView } from "../address";
 import { Moment } from "../components/moment";
 import { MoreButton, usePages } from "../components/pages";
 import { Path } from "../components/path";
+import { Pick } from "../components/pick";
 import { Rows } from "../components/rows";
 import { Sign } from "../components/sign";
 import { usePageTitle } from "../components/title";
 import { MINUTE, useNow } from "../data/page";
 import { useRights } from "../data/rights";
 import type { AuditEntry } from "../data/types";
-import { UNKNOWN } from "../text/units";
+import { auditClient, auditFailure, auditUser } from "../judge/audit";
 
-// Releases up to 0.8.0 recorded dry runs. These routes answer them with 200, and a real change with 201.
-const WITH_DRY_RUN = ["/api/v1/silences", "/api/v1/maintenance"];
+const TYPES = [
+  { value: "", text: "All" },
+  { value: "login", text: "Logins" },
+  { value: "account", text: "Accounts" },
+  { value: "alert", text: "Alerts" },
+  { value: "operation", text: "Operations" },
+];
+const RESULTS = [
+  { value: "", text: "Any result" },
+  { value: "failed", text: "Refused or failed" },
+];
 
-// The monitor records a change without a login as made by "an operator". A refused request may come from anyone.
-const unnamed = ({ status }: AuditEntry) => (status !== null && status >= 400 ? "anonymous" : "an operator");
-
-function Result({ entry: { what, target, status, why } }: { entry: AuditEntry }) {
-  if (what === "POST" && status === 200 && WITH_DRY_RUN.includes(target)) return <span className="muted">dry run</span>;
-  // Changes from the command line have no status.
-  const isAnswered = status === null || status < 400;
-  if (isAnswered && !why) return <>succeeded</>;
+function Row({ entry, now }: { entry: AuditEntry; now: number }) {
+  const failure = auditFailure(entry);
+  const reason = entry.details.reason ?? entry.details.comment;
   return (
-    <>
-      <Sign tone="warn" />
-      {isAnswered ? "failed" : `${status < 500 ? "refused" : "failed"} (${status})`}
-      {why && `: ${why}`}
-    </>
+    <tr>
+      <td className="muted">
+        <Moment at={entry.at} now={now} />
+      </td>
+      <td className={entry.who === null ? "muted" : undefined}>{auditUser(entry)}</td>
+      <td className="wrap" title={`${entry.what} ${entry.target}`}>
+        <Path text={entry.text} />
+        {reason && <div className="second">Reason: {reason}</div>}
+      </td>
+      <td className={failure ? "wrap" : "muted"}>
+        {failure && <Sign tone="warn" />}
+        {failure ?? "succeeded"}
+      </td>
+      <td className="muted">{auditClient(entry)}</td>
+    </tr>
   );
 }
 
-function Entries({ who }: { who: string | null }) {
+function Entries() {
   const now = useNow(MINUTE);
-  const pages = usePages<AuditEntry>("/api/v1/audit", "entries", { q: who });
+  const { parameters } = useView();
+  const who = parameters.get("who");
+  const type = parameters.get("type");
+  const failed = parameters.has("failed");
+  const pages = usePages<AuditEntry>("/api/v1/audit", "entries", { q: who, type, failed: failed ? "true" : null });
+  const find = (event: FormEvent<HTMLFormElement>) => {
+    event.preventDefault();
+    setParameters({ who: String(new FormData(event.currentTarget).get("who")).trim() || null });
+  };
   return (
     <>
+      <div className="tools">
+        <Pick
+          label="Action"
+          choices={TYPES}
+          value={type ?? ""}
+          onPick={(value) => setParameters({ type: value || null })}
+        />
+        <Pick
+          label="Result"
+          choices={RESULTS}
+          value={failed ? "failed" : ""}
+          onPick={(value) => setParameters({ failed: value ? "" : null })}
+        />
+        <form className="push" onSubmit={find}>
+          <input
+            name="who"
+            key={who}
+            data-key="/"
+            defaultValue={who ?? ""}
+            placeholder="User"
+            aria-label="User"
+            className="find"
+          />
+          <button type="submit">Filter</button>
+        </form>
+      </div>
       <table className="audit">
         <thead>
           <tr>
@@ -48,24 +97,7 @@ function Entries({ who }: { who: string | null }) {
           </tr>
         </thead>
         <Rows rows={pages.rows} columns={5} height={33} keyOf={(entry) => entry.id}>
-          {(entry) => (
-            <tr>
-              <td className="muted">
-                <Moment at={entry.at} now={now} />
-              </td>
-              <td title={entry.how ?? undefined}>{entry.who ?? <span className="muted">{unnamed(entry)}</span>}</td>
-              <td className="wrap">
-                {entry.what}{" "}
-                <code>
-                  <Path text={entry.target} />
-                </code>
-              </td>
-              <td className="wrap">
-                <Result entry={entry} />
-              </td>
-              <td>{entry.remote || UNKNOWN}</td>
-            </tr>
-          )}
+          {(entry) => <Row entry={entry} now={now} />}
         </Rows>
       </table>
       <MoreButton pages={pages} empty="No matching entries in the retention period." />
@@ -75,12 +107,7 @@ function Entries({ who }: { who: string | null }) {
 
 export function AuditScreen() {
   const { may, why } = useRights();
-  const who = useView().parameters.get("who");
   usePageTitle("Audit log · etcd-monitor");
-  const find = (event: FormEvent<HTMLFormElement>) => {
-    event.preventDefault();
-    setParameters({ who: String(new FormData(event.currentTarget).get("who")).trim() || null });
-  };
   return (
     <>
       <div className="title">
@@ -88,22 +115,8 @@ export function AuditScreen() {
           <h1>Audit log</h1>
           <p>{may("admin") ? "Logins, changes and refused requests, newest first." : why("admin")}</p>
         </div>
-        {may("admin") && (
-          <form className="push" onSubmit={find}>
-            <input
-              name="who"
-              key={who}
-              data-key="/"
-              defaultValue={who ?? ""}
-              placeholder="User"
-              aria-label="User"
-              className="find"
-            />
-            <button type="submit">Filter</button>
-          </form>
-        )}
       </div>
-      {may("admin") && <Entries who={who} />}
+      {may("admin") && <Entries />}
     </>
   );
 }

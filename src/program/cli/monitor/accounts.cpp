@@ -13,6 +13,7 @@
 #include <nlohmann/json.hpp>
 
 #include "api/access/account_interval.hpp"
+#include "api/access/audit_action.hpp"
 #include "app/state_directory.hpp"
 #include "async/run_on.hpp"
 #include "auth/api_token.hpp"
@@ -98,6 +99,9 @@ Result<Exit> save(const AccountOptions& options, Kind kind,
                           .remote = "this machine",
                           .what = fmt::format("{} {}", noun_of(kind), options.command),
                           .target = options.name()});
+  if (const auto* const created = dynamic_cast<const NewAccountOptions*>(&options))
+    api::add_details(change.audit.back(),
+                     {{"roles", fmt::format("{}", fmt::join(created->role.all(), ", "))}});
   if (auto saved = store->save(change); !saved) return saved.error();
   const bool is_monitor_running = store->is_monitor_running();
   store.reset();  // a monitor that is starting needs the lock

@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "api/detail/json_body.hpp"
+#include "api/access/audit_action.hpp"
 #include "api/http/parameters.hpp"
 #include "api/http/request_origin.hpp"
 
@@ -96,13 +96,7 @@ class AccessControl::Record {
 
   void set_status(int status) { entry_.status = status; }
   void set_reason(std::string why) { entry_.why = std::move(why); }
-  // The path of a test message does not say where it goes.
-  void name_channel(const Request& request) {
-    if (request.path != "/api/v1/alerts/test") return;
-    auto body = JsonBody::read(request);
-    if (const auto channel = body ? body->text("channel") : ""; !channel.empty())
-      entry_.target += fmt::format(" ({})", channel.substr(0, kMaxRecordedText));
-  }
+  void add(const AuditDetails& details) { add_details(entry_, details); }
 
  private:
   AccessControl& access_;
@@ -236,8 +230,9 @@ Task<Response> AccessControl::recorded(HttpRouter::Match match, const Request& r
     co_return response;
   }
   Record record(*this, request, caller);
-  record.name_channel(request);
+  record.add(details_of(request));
   auto response = co_await confirmed(std::move(match), request, caller);
+  record.add(details_of(response));
   record.set_status(response.status);
   record.set_reason(response.failure.substr(0, kMaxRecordedText));
   co_return response;
@@ -320,7 +315,7 @@ Task<Authenticator::Resolution> AccessControl::verify(const Request& request,
   const auto matched = co_await passwords_->run(std::move(job));
   auto verdict = authenticator_->finish(*shared, matched && *matched, parts_.clock.now());
   const auto* refusal = std::get_if<Refusal>(&verdict);
-  record_login(request, shared->user(), auth::Proof::kPassword,
+  record_login(request, refusal != nullptr ? refusal->who : shared->user(), auth::Proof::kPassword,
                refusal != nullptr ? refusal->response.status : 200,
                refusal != nullptr ? name_of(refusal->reason) : std::string_view());
   co_return verdict;
@@ -334,6 +329,13 @@ void AccessControl::record_login(const Request& request, const std::string& who,
   entry.what = "login";
   entry.status = status;
   entry.why = why.substr(0, kMaxRecordedText);
+  record(std::move(entry));
+}
+
+void AccessControl::record_configured(store::AuditEntry entry) {
+  entry.at = parts_.clock.now().wall;
+  entry.how = "reload";
+  entry.remote = "configuration";
   record(std::move(entry));
 }
 

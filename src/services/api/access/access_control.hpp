@@ -132,6 +132,8 @@ class AccessControl {
   /// Records a successful or failed login; `status` is that of the response.
   void record_login(const net::Request& request, const std::string& who, auth::Proof how,
                     int status, std::string_view why = {});
+  /// Records a change of an account that a reload has applied. The entry needs `what` and `target`.
+  void record_configured(store::AuditEntry entry);
 
   /// For net::HttpServer::Handler.
   Task<net::Response> handle(const net::Request& request);

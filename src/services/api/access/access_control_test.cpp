@@ -6,6 +6,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "api/access/audit_action.hpp"
 #include "api/http/request_origin.hpp"
 #include "api/testing/answer.hpp"
 #include "api/testing/views.hpp"
@@ -384,7 +385,7 @@ TEST_F(AccessControlTest, RecordsEveryKindOfRefusal) {
     EXPECT_EQ(audit_.back().status, status);
     EXPECT_EQ(audit_.back().who, who);
     EXPECT_EQ(audit_.back().why, why);
-    EXPECT_EQ(audit_.back().what, method);
+    EXPECT_EQ(what_of(audit_.back()), method);
   }
   // A scraper without a valid token must not fill the log.
   const auto before = audit_.size();
@@ -407,7 +408,9 @@ TEST_F(AccessControlTest, ChecksPasswordsAndRecordsLogins) {
   EXPECT_EQ(audit_[0].what, "login");
   EXPECT_EQ(audit_[0].status, 200);
   EXPECT_EQ(audit_[1].why, "bad_password");
-  EXPECT_EQ(audit_[2].who, "zoe");
+  EXPECT_EQ(audit_[1].who, "ann");
+  EXPECT_EQ(audit_[2].who, "") << "an unknown name may be a password";
+  EXPECT_EQ(ask("GET", "/all", {basic("ann ", kSecret)}).body, "ann");
 }
 
 // A browser sends the requests of a page at once.

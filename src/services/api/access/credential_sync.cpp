@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "api/access/account_changes.hpp"
 #include "api/access/account_interval.hpp"
 
 namespace etcdmon::api {
@@ -114,7 +115,10 @@ Result<void> CredentialSync::start() {
 Task<Result<void>> CredentialSync::reload(auth::AuthSettings settings) {
   settings = effective_settings(std::move(settings));
   auto loaded = co_await load_accounts(settings);
-  if (loaded) settings_ = std::move(settings);
+  if (!loaded) co_return loaded;
+  for (auto& entry : account_changes(settings_, settings))
+    parts_.access.record_configured(std::move(entry));
+  settings_ = std::move(settings);
   co_return loaded;
 }
 

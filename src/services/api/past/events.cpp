@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "api/access/audit_action.hpp"
 #include "api/http/cluster_parameter.hpp"
 #include "api/http/parameters.hpp"
 #include "api/rest/common.hpp"
@@ -46,11 +47,11 @@ store::EventLogEntry event_of(const store::AuditEntry& entry) {
   const bool refused = entry.status >= 400;
   JsonWriter detail;
   detail.begin_object().member_or_null("how", entry.how).member("remote", entry.remote);
-  detail.member("what", entry.what).member("target", entry.target);
+  detail.member("what", what_of(entry)).member("target", entry.target);
   detail.member("status", entry.status != 0 ? std::optional(entry.status) : std::nullopt);
   detail.member_or_null("why", entry.why).end_object();
   auto text = login ? fmt::format("login from {}", entry.remote)
-                    : fmt::format("{} {}", entry.what, entry.target);
+                    : fmt::format("{} {}", what_of(entry), entry.target);
   if (refused) text += entry.why.empty() ? ": refused" : fmt::format(": refused, {}", entry.why);
   const bool failed = !refused && !entry.why.empty();
   if (failed) text += fmt::format(": failed, {}", entry.why);
