@@ -174,8 +174,8 @@ run_part() {
     on-call)
       prepare_clusters
       build_program
-      scripts/fetch/get-released.sh 0.10.0
-      tests/e2e/on_call_test.py "$program" .deps/etcd-monitor-0.10.0
+      scripts/fetch/get-released.sh 0.11.0
+      tests/e2e/on_call_test.py "$program" .deps/etcd-monitor-0.11.0
       ;;
     undelete)
       scripts/fetch/get-etcd-3.5.sh

@@ -111,10 +111,13 @@ class ReleasedData : public ReleaseTest {
                     .environment = std::move(clock),
                     .curl = std::move(curl)});
   }
-  Monitor start_on_files(const std::string& more = {}, const std::string& endpoint = {}) const {
+  void copy_state() const {
     std::filesystem::create_directory(dir_.file("state"));
     for (const auto* name : {"state.db", "history.db"})
       std::filesystem::copy(path(std::string("state/") + name), dir_.file("state"));
+  }
+  Monitor start_on_files(const std::string& more = {}, const std::string& endpoint = {}) const {
+    copy_state();
     return start(
         watching(endpoint.empty() ? unreachable_.address() : endpoint) + kLoginAndRule + more,
         time_of("state"), {"-u", first_line("state/login.txt")});
@@ -513,6 +516,26 @@ TEST_P(ReleasedLogin, ACommandUsesTheSavedServerAndToken) {
 
 INSTANTIATE_TEST_SUITE_P(Releases, ReleasedLogin,
                          testing::ValuesIn(versions_with("state/login.json")), VersionName());
+
+// From release 0.11.0 on.
+using ReleasedSession = ReleasedData;
+
+TEST_P(ReleasedSession, ABrowserStaysLoggedIn) {
+  // It was opened with the default access settings, and ends if these change.
+  copy_state();
+  auto environment = time_of("state");
+  environment.emplace_back("ETCD_MONITOR_API_ANONYMOUS_ROLE", "");
+  const auto monitor = start(watching(unreachable_.address()), std::move(environment));
+  const auto cookie = first_line("state/session.txt");
+  const auto status_with = [&monitor](const std::string& sent) {
+    return kit::fetch(monitor.url("/api/v1/audit"), {"--cookie", sent}).status;
+  };
+  EXPECT_EQ(status_with(cookie), 200);
+  EXPECT_THAT(status_with(cookie + "x"), testing::AnyOf(401, 403));
+}
+
+INSTANTIATE_TEST_SUITE_P(Releases, ReleasedSession,
+                         testing::ValuesIn(versions_with("state/session.txt")), VersionName());
 
 }  // namespace
 }  // namespace etcdmon::released
