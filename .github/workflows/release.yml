@@ -52,7 +52,7 @@ jobs:
         with: {persist-credentials: false, sparse-checkout: tests/e2e}
       - run: |
           gh run download "$GITHUB_RUN_ID" --name dist --dir dist
-          gh release download v3.6.14 --repo etcd-io/etcd --pattern "etcd-*-$PLATFORM.*" --dir etcd
+          gh release download v3.6.18 --repo etcd-io/etcd --pattern "etcd-*-$PLATFORM.*" --dir etcd
         env:
           GH_TOKEN: ${{ github.token }}
       - run: python tests/e2e/archive_test.py dist/*."$PLATFORM$VARIANT".* etcd/*

@@ -4,7 +4,7 @@
 #   With ETCDMON_ETCD_DIR=FOLDER, as an absolute path, the tests use these versions too.
 #   ETCDMON_ETCD_MIRROR replaces https://github.com/etcd-io/etcd/releases/download.
 set -euo pipefail
-declare -A releases=([3.5]=3.5.33 [3.6]=3.6.14 [3.7]=3.7.1)
+declare -A releases=([3.5]=3.5.37 [3.6]=3.6.18 [3.7]=3.7.5)
 mirror=${ETCDMON_ETCD_MIRROR:-https://github.com/etcd-io/etcd/releases/download}
 
 fail() {

@@ -1,8 +1,13 @@
 #include "model/etcd_release.hpp"
 
 #include <algorithm>
+#include <fstream>
+#include <regex>
+#include <sstream>
 
 #include <gtest/gtest.h>
+
+#include "base/testing/folders.hpp"
 
 namespace etcdmon::model {
 namespace {
@@ -67,6 +72,24 @@ TEST(KnownFaults, EndWithTheReleaseThatFixesThem) {
        {{"3.4.23", "3.7.0"}, {"3.5.16", "3.7.0"}, {"3.6.13", "3.7.0"}},
        kWithTls},
       {"linearizable reads may return stale data", {{"3.6.8", "3.6.9"}}, kPlain},
+      {"a power failure after a defragmentation",
+       {{"3.4.23", "3.5.37"}, {"3.5.36", "3.5.37"}, {"3.6.17", "3.6.18"}, {"3.7.4", "3.7.5"}},
+       kPlain},
+      {"a member may not start after a power failure",
+       {{"3.5.34", "3.5.35"}, {"3.6.14", "3.6.15"}, {"3.7.1", "3.7.2"}},
+       kPlain},
+      {"--force-new-cluster after a crash",
+       {{"3.5.22", "3.5.21"},
+        {"3.5.35", "3.5.36"},
+        {"3.6.1", "3.6.0"},
+        {"3.6.16", "3.6.17"},
+        {"3.7.3", "3.7.4"}},
+       kPlain},
+      {"write and admin permissions",
+       {{"3.4.45", "3.6.0"}, {"3.5.35", "3.5.36"}},
+       kWithUsers,
+       kWithTls},
+      {"a leader that removed itself", {{"3.5.35", "3.5.36"}, {"3.7.4", "3.5.36"}}, kPlain},
       {"no member can be added", {{"3.4.23", "3.6.11"}, {"3.5.29", "3.5.30"}}, kPlain},
   };
   for (const auto& row : table) {
@@ -99,11 +122,34 @@ TEST(KnownFaults, HaveOneCountAndOneTargetForEachRelease) {
     ClusterTraits traits;
     const char* text;
   } table[] = {
-      {{3, 5, 16}, kPlain, "18 known bugs. Upgrade to 3.5.37."},
-      {{3, 5, 16}, {}, "18 known bugs, including 6 security issues. Upgrade to 3.5.37."},
-      {{3, 7, 0}, kWithTls, "3 known bugs, including 1 security issue. Upgrade to 3.7.5."}};
+      {{3, 5, 16}, kPlain, "22 known bugs. Upgrade to 3.5.37."},
+      {{3, 5, 16}, {}, "22 known bugs, including 7 security issues. Upgrade to 3.5.37."},
+      {{3, 7, 0}, kWithTls, "7 known bugs, including 1 security issue. Upgrade to 3.7.5."}};
   for (const auto& [release, traits, text] : table)
     EXPECT_EQ(describe_faults(release, traits), text);
+}
+
+TEST(KnownFaults, AreNotInTheReleasesThatTheProjectDownloads) {
+  const struct {
+    const char* file;
+    const char* pattern;
+    int pins;
+  } table[] = {{"scripts/fetch/get-etcd.sh", R"(\[3\.\d+\]=([\d.]+))", 3},
+               {".github/workflows/release.yml", R"(download (\S+) --repo etcd-io/etcd)", 1}};
+  for (const auto& [file, pattern, pins] : table) {
+    std::ostringstream contents;
+    contents << std::ifstream(testing_folders::source() + "/" + file).rdbuf();
+    const auto text = contents.str();
+    const std::regex pin(pattern);
+    int found = 0;
+    for (std::sregex_iterator at(text.begin(), text.end(), pin), end; at != end; ++at, ++found) {
+      const auto release = parse_release(at->str(1));
+      ASSERT_TRUE(release && release->patch >= 0) << file << ": " << at->str();
+      EXPECT_TRUE(faults_of(*release, {}).empty())
+          << file << ": " << at->str(1) << " has " << describe_faults(*release, {});
+    }
+    EXPECT_EQ(found, pins) << file;
+  }
 }
 
 TEST(ClusterTraits, AreReadFromPagesAndTheMemberList) {

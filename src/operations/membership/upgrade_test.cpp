@@ -201,7 +201,7 @@ INSTANTIATE_TEST_SUITE_P(
         UpgradeCase{"LearnerOf3_6",
                     [](Cluster& c) {
                       c.view = running("3.6.18");
-                      c.target = "3.7.4";
+                      c.target = "3.7.5";
                       c.view.observation.membership.members[2].learner = true;
                     },
                     ""},
@@ -236,8 +236,9 @@ INSTANTIATE_TEST_SUITE_P(
                       c.view.observation.endpoints.push_back({.url = "http://a:2380"});
                     },
                     "endangers: http://a:2380 is the peer URL of m1"},
-        UpgradeCase{"FaultsOfTheTarget", [](Cluster& c) { c.target = "3.6.3"; },
-                    "endangers: etcd 3.6.3 has known bugs: defragmenting while a snapshot"},
+        UpgradeCase{
+            "FaultsOfTheTarget", [](Cluster& c) { c.target = "3.6.3"; },
+            "endangers: etcd 3.6.3 has known bugs: a power failure after a defragmentation"},
         UpgradeCase{"SecurityHolesOfTheTargetWithAuthentication",
                     [](Cluster& c) {
                       c.target = "3.6.13";
@@ -246,7 +247,7 @@ INSTANTIATE_TEST_SUITE_P(
                     "endangers: etcd 3.6.13 has known bugs: an empty range end extends a "
                     "permission on one key to all keys after it; a permission on one key"},
         UpgradeCase{"SecurityHolesThatNeedAuthentication", [](Cluster& c) { c.target = "3.6.13"; },
-                    ""},
+                    "endangers: etcd 3.6.13 has known bugs: a power failure after"},
         UpgradeCase{"WithinAMinorVersion",
                     [](Cluster& c) {
                       c.view = running("3.5.16");
@@ -270,7 +271,7 @@ INSTANTIATE_TEST_SUITE_P(
                       c.view = running("3.6.4");
                       c.target = "3.7.1";
                     },
-                    "endangers: etcd 3.6.4 has known bugs: defragmenting while"}),
+                    "endangers: etcd 3.6.4 has known bugs: a power failure after"}),
     testing::PrintToStringParamName());
 
 TEST(UpgradeAdvice, AvoidsReleasesThatPanicOnOldLogEntries) {
@@ -327,7 +328,7 @@ TEST(UpgradeAdvice, IsEnough) {
                {"3.4.3", "3.5.37"},
                {"3.5.4", "3.6.18"},
                {"3.5.26", "3.6.18"},
-               {"3.6.4", "3.7.4"}};
+               {"3.6.4", "3.7.5"}};
   for (const auto& [from, target] : table) {
     SCOPED_TRACE(from);
     Cluster cluster;

@@ -190,7 +190,7 @@ const std::vector<TextCase> kTextCases = {
      "The database of prod is no longer filling up with pods. It grew too fast for 30 min."},
     {"KnownBadVersion", [](Scene& s) { s.seen.members[0].status->version = "3.5.16"; },
      [](Scene& s) { s.seen.members[0].status->version = "3.6.99"; },
-     "The cluster prod runs etcd 3.5.16, which has 18 known bugs, including 6 security issues. "
+     "The cluster prod runs etcd 3.5.16, which has 22 known bugs, including 7 security issues. "
      "Upgrade to 3.5.37.",
      "No member of prod runs etcd 3.5.16 any more. It was reported for 30 min."},
     {"LeaderChanges", change_leader, [](Scene&) {},
