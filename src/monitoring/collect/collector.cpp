@@ -240,9 +240,7 @@ void Collector::follow_up() {
   if (in_doubt != pulses_.in_doubt || !membership_.has_members() || !health_checks_.last_start)
     check_health_soon();
   pulses_.in_doubt = in_doubt;
-  if (context_.options.monitoring.hash_check_interval.count() > 0 &&
-      hashes_.take_due_for_alarm(watches_.list()))
-    scope_.spawn("hash check", check_hashes());
+  compare_data_if_due();
 
   bool leader_view_changed = false;
   for (const auto& watch : watches) leader_view_changed |= watch->take_leader_view_changed();
@@ -423,12 +421,32 @@ void Collector::on_pause_watch_due(const Timeline::Due& due) {
 
 void Collector::on_hash_check_due(const Timeline::Due& due) {
   missed_ticks_ += due.missed;
-  if (!hashes_.running()) scope_.spawn("hash check", check_hashes());
+  if (!hashes_.running()) scope_.spawn("hash check", check_hashes(false));
 }
 
-Task<> Collector::check_hashes() {
-  co_await hashes_.run(watches_.list());
+void Collector::compare_data_if_due() {
+  const auto& watches = watches_.list();
+  const auto now = steady_clock::now();
+  if (!schedule_.pace().is_overloaded() && ordered_reads_.take_due(facts_of(watches), now))
+    scope_.spawn("ordered reads", read_in_order());
+  if (context_.options.monitoring.hash_check_interval.count() == 0) return;
+  // A scan during a maintenance would count as one of its pauses.
+  const bool is_due = hashes_.update(watches, now) && !pauses_.is_on();
+  if (hashes_.take_due_for_alarm(watches))
+    scope_.spawn("hash check", check_hashes(false));
+  else if (is_due && schedule_.take_hash_turn(now))
+    scope_.spawn("hash check", check_hashes(true));
+}
+
+Task<> Collector::check_hashes(bool is_due) {
+  co_await hashes_.run(watches_.list(), is_due);
   changed(Urgency::kSoon);
+}
+
+// The next pulse replaces the responses, so they must be judged at once.
+Task<> Collector::read_in_order() {
+  co_await ordered_reads_.run(watches_.list());
+  changed(Urgency::kNow);
 }
 
 void Collector::set_metrics_needed_soon(bool needed) {

@@ -15,6 +15,7 @@
 #include "collect/member_watches.hpp"
 #include "collect/membership_tracker.hpp"
 #include "collect/options.hpp"
+#include "collect/ordered_reads.hpp"
 #include "collect/pause_watch.hpp"
 #include "collect/peer_certificates.hpp"
 #include "collect/peer_check.hpp"
@@ -114,7 +115,9 @@ class Collector {
   void on_pause_watch_due(const Timeline::Due& due);
 
   void on_hash_check_due(const Timeline::Due& due);
-  Task<> check_hashes();
+  void compare_data_if_due();
+  Task<> check_hashes(bool is_due);
+  Task<> read_in_order();
 
   void check_for_successor();
   void check_peer_ports_if_due();
@@ -139,6 +142,7 @@ class Collector {
   AlarmCheck alarms_;
   DistributionCheck distribution_;
   HashCheck hashes_;
+  OrderedReads ordered_reads_;
   LatencyProbes latencies_;
   Slowdown windows_;  ///< that the members' metrics use
   PulseRounds pulses_;

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "base/log.hpp"
+#include "collect/hash_schedule.hpp"
 #include "collect/member_watches.hpp"
 
 namespace etcdmon::collect {
@@ -22,8 +23,10 @@ class HashCheck {
   /// During a CORRUPT alarm: true once, and again after a voter was replaced or restarted. Only
   /// equal hashes show that the alarm may be disarmed.
   bool take_due_for_alarm(const std::vector<WatchPtr>& watches);
-  /// The watches keep the hashes.
-  Task<> run(std::vector<WatchPtr> watches);
+  /// Call it after each round of pulses. True: a comparison is due (see HashSchedule).
+  bool update(const std::vector<WatchPtr>& watches, SteadyTime now);
+  /// The watches keep the hashes. `is_due`: update() has asked for this run.
+  Task<> run(std::vector<WatchPtr> watches, bool is_due);
 
  private:
   struct Process {
@@ -33,10 +36,13 @@ class HashCheck {
     bool operator==(const Process&) const = default;
   };
 
-  Task<> compare(std::vector<WatchPtr> voters);
+  Task<> compare(std::vector<WatchPtr> voters, bool is_due);
+  void on_error(const MemberWatch& watch, const Error& error);
 
   Logger logger_;
+  HashSchedule schedule_;
   bool running_ = false;
+  bool was_denied_ = false;  ///< in the last run
   std::vector<Process> compared_during_alarm_;
 };
 

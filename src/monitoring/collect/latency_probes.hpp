@@ -15,8 +15,8 @@
 namespace etcdmon::collect {
 
 /// Time between two latency probes of a cluster. Several pulses fit between two probes, because
-/// RevisionDivergence compares members only while the raft index stands still, and each write moves
-/// it.
+/// the revisions of an idle cluster are compared while the raft index stands still, and each write
+/// moves it.
 std::chrono::milliseconds latency_probe_interval(const MonitoringOptions& options);
 
 /// model::now_windows(), with room for three probes if they are rare.

@@ -96,6 +96,8 @@ class MemberWatch : public std::enable_shared_from_this<MemberWatch> {
   void record_hash(model::HashSample sample);
   /// Takes over the hashes of an earlier watch: the next comparison may be hours away.
   void restore_hashes(const model::MemberFacts& before);
+  /// After a restore, they describe data that the member no longer has.
+  void forget_hashes() { restore_hashes({}); }
   MemberScraper& scraper() { return scraper_; }
   const MemberScraper& scraper() const { return scraper_; }
 

@@ -159,6 +159,12 @@ Stopwatch Schedule::time_request(Duration timeout) {
   return {own_delay_, now, timeout, pace_.slack()};
 }
 
+bool Schedule::take_hash_turn(SteadyTime now) {
+  if (now < next_hash_turn_) return false;
+  next_hash_turn_ = now + std::chrono::seconds(2);
+  return true;
+}
+
 void Schedule::rest_if_idle() {
   const auto beat = own_delay_->next_beat();
   // A job that is due in the same slot wakes the loop anyway.

@@ -140,6 +140,9 @@ class Schedule {
 
   HandshakeTurns& handshakes() { return handshakes_; }
   ProbeBudget& probe_budget() { return probe_budget_; }
+  /// True at most every 2 s. Clusters may share hosts, and a starting monitor must not make all of
+  /// them scan their databases at once.
+  bool take_hash_turn(SteadyTime now);
 
  private:
   void plan_wake_up();
@@ -150,6 +153,7 @@ class Schedule {
   std::function<void(const Pace&)> on_pace_;
   HandshakeTurns handshakes_;
   ProbeBudget probe_budget_;
+  SteadyTime next_hash_turn_;
   Timer timer_;
   Timeline timeline_;
   std::map<Timeline::JobId, std::shared_ptr<Job>> jobs_;

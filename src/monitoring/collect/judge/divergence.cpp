@@ -8,6 +8,7 @@
 
 #include "base/printable_text.hpp"
 #include "collect/judge/checks.hpp"
+#include "collect/judge/revisions.hpp"
 #include "collect/judge/steps.hpp"
 #include "collect/membership.hpp"
 #include "model/peer_finding.hpp"
@@ -237,7 +238,7 @@ void report_leader_views(const CheckContext& context, VerdictCollector& verdicts
   }
 }
 
-// The revision or the hash of one member.
+// The hash of one member.
 struct DataVote {
   std::size_t subject;
   std::int64_t value;
@@ -267,8 +268,9 @@ void remember(Standing standing, Check check, DivergenceMemory& memory) {
 }
 
 void add_divergence(const CheckContext& context, Check check, std::size_t member,
-                    std::string detail, SteadyTime since, VerdictCollector& verdicts) {
+                    const ReportedDifference& difference, VerdictCollector& verdicts) {
   const auto& subject = context.input.subjects[member];
+  if (!subject.listed) return;
   const auto* const text =
       !context.memory.members[member].divergence.outvoted_in
           ? "The data of {} differs from another member, and it is unknown which of them is right."
@@ -276,61 +278,26 @@ void add_divergence(const CheckContext& context, Check check, std::size_t member
           ? "{} probably has wrong data: its revision differs from the other members."
           : "The data of {} differs from the other members, so its clients may read wrong values.";
   verdicts.add({check, Severity::kCritical, subject.facts->entry.id, subject.label,
-                fmt::format(fmt::runtime(text), context.input.name_of(subject)), std::move(detail),
-                since});
+                fmt::format(fmt::runtime(text), context.input.name_of(subject)), difference.detail,
+                difference.since});
 }
 
-// For some answers after the member has moved on.
-bool is_comparable(const CheckContext& context, const SettledRevision& settled) {
-  return context.input.now - settled.at <= 2 * context.input.max_status_age();
-}
-
-std::vector<DataVote> compare_revisions(const CheckContext& context, const SettledRevision& own) {
-  std::vector<DataVote> votes;
-  for (std::size_t i = 0; i < context.memory.members.size(); ++i) {
-    const auto& subject = context.input.subjects[i];
-    const auto& member = context.memory.members[i];
-    if (!subject.voter || !has_fresh_status(context.input, subject, member)) continue;
-    const auto other =
-        std::ranges::find(member.answer.settled, own.applied, &SettledRevision::applied);
-    if (other == member.answer.settled.end() || !is_comparable(context, *other)) continue;
-    votes.push_back({i, other->revision});
-  }
-  return votes;
-}
-
-// Members must have the same revision at the same applied index. The index is certain only while it
-// stands still, which the latency probes interrupt, so the last few indices are compared.
 void report_revisions(const CheckContext& context, VerdictCollector& verdicts) {
-  if (context.electing()) return;
+  constexpr auto kCheck = Check::kRevisionDivergence;
+  compare_revisions(context);
   for (std::size_t i = 0; i < context.memory.members.size(); ++i) {
-    const auto& subject = context.input.subjects[i];
-    auto& member = context.memory.members[i];
-    if (!subject.voter || !has_fresh_status(context.input, subject, member)) continue;
-    for (const auto& own : member.answer.settled) {
-      if (!is_comparable(context, own)) break;
-      const auto votes = compare_revisions(context, own);
-      if (votes.size() < 2) continue;  // no other voter has stayed at this index
-      const auto standing = standing_of(context, {i, own.revision}, votes);
-      if (standing == Standing::kRight) {
-        remember(standing, Check::kRevisionDivergence, member.divergence);
-        break;
-      }
-      const auto& entry = context.memory.pending.observe(Check::kRevisionDivergence, subject.label,
-                                                         sample_id(own.at), context.input.now);
-      if (entry.samples < kConfirmed || context.input.now - entry.since < kDivergedFor) break;
-      remember(standing, Check::kRevisionDivergence, member.divergence);
-      std::vector<std::string> others;
-      for (const auto& [other, revision] : votes) {
-        if (revision != own.revision)
-          others.push_back(fmt::format("{} at {}", context.input.subjects[other].label, revision));
-      }
-      add_divergence(context, Check::kRevisionDivergence, i,
-                     fmt::format("At raft index {}: {} at {}, {}.", own.applied, subject.label,
-                                 own.revision, join_names(others)),
-                     entry.since, verdicts);
-      break;
+    auto standing = revision_standing(context, i);
+    auto& memory = context.memory.members[i].divergence;
+    if (standing.differs_since) {
+      if (standing.is_outvoted) remember(Standing::kWrong, kCheck, memory);
+      memory.different_revision = {*standing.differs_since, std::move(standing.detail),
+                                   standing.proven_at};
+    } else if (standing.is_cleared) {
+      remember(Standing::kRight, kCheck, memory);
+      memory.different_revision.reset();
     }
+    if (memory.different_revision)
+      add_divergence(context, kCheck, i, *memory.different_revision, verdicts);
   }
 }
 
@@ -363,7 +330,10 @@ struct Compared {
 std::vector<Compared> compare_hashes(const CheckContext& context) {
   std::vector<Compared> members(context.memory.members.size());
   for (const auto& [key, votes] : group_hashes(context)) {
-    if (votes.size() < 2) continue;
+    // Hashes arrive one at a time, and the first two of five may both be wrong.
+    const bool are_equal =
+        std::ranges::count(votes, votes.front().value, &DataVote::value) == std::ssize(votes);
+    if (votes.size() < 2 || (are_equal && std::ssize(votes) < context.input.quorum)) continue;
     const auto revision = std::get<0>(key);
     for (const auto& vote : votes) {
       auto& [newest, differing] = members[vote.subject];
@@ -383,21 +353,19 @@ void report_data(const CheckContext& context, VerdictCollector& verdicts) {
   for (std::size_t i = 0; i < members.size(); ++i) {
     const auto& [newest, differing] = members[i];
     auto& memory = context.memory.members[i].divergence;
-    if (newest == Standing::kRight) {
-      remember(*newest, kCheck, memory);
-      memory.earlier.reset();
+    // The only voter has no data to differ from.
+    if (newest == Standing::kRight || context.input.voters == 1) {
+      remember(Standing::kRight, kCheck, memory);
+      memory.different_hash.reset();
     } else if (newest && differing.size() >= kConfirmed) {
       remember(*newest, kCheck, memory);
-      memory.earlier.reset();
-      add_divergence(context, kCheck, i,
-                     fmt::format("The hashes at revisions {} and {} differ.",
-                                 differing[differing.size() - 2], differing.back()),
-                     {}, verdicts);
-    } else if (memory.earlier && context.input.subjects[i].listed &&
-               context.input.options.hash_check_interval.count() > 0) {
-      const auto& [since, detail] = *memory.earlier;
-      add_divergence(context, kCheck, i, detail, since, verdicts);
+      memory.different_hash = {{},
+                               fmt::format("The hashes at revisions {} and {} differ.",
+                                           differing[differing.size() - 2], differing.back()),
+                               context.input.now};
     }
+    if (memory.different_hash && context.input.options.hash_check_interval.count() > 0)
+      add_divergence(context, kCheck, i, *memory.different_hash, verdicts);
   }
 }
 

@@ -71,5 +71,27 @@ TEST(DataDivergence, NamesTheMemberBeforeTheLastHashArrives) {
       cluster.verdict(model::Check::kDataDivergence, "b").summary.ends_with("wrong values."));
 }
 
+TEST(DataDivergence, EndsOnlyWhenAMajorityHasEqualHashes) {
+  test::TestCluster cluster(5);
+  cluster.run(1);
+  auto& members = cluster.observation.members;
+  const auto hash = [&](std::int64_t revision, std::size_t hashed, std::uint32_t of_a_and_b) {
+    for (std::size_t i = 0; i < hashed; ++i)
+      members[i].hash_history.push_back({{}, revision, 0, i < 2 ? of_a_and_b : 1U});
+    cluster.run(1);
+  };
+  hash(40, 5, 2);
+  hash(50, 5, 2);
+  const auto* const reported = "DataDivergence(a) DataDivergence(b)";
+  EXPECT_EQ(cluster.problems(), reported);
+  hash(60, 2, 2);
+  EXPECT_EQ(cluster.problems(), reported) << "only the two that are wrong were compared";
+  for (auto& member : members) member.hash_history = std::vector<model::HashSample>();
+  cluster.run(1);
+  EXPECT_EQ(cluster.problems(), reported) << "after a restore, nothing was compared yet";
+  hash(30, 5, 1);
+  EXPECT_EQ(cluster.problems(), "");
+}
+
 }  // namespace
 }  // namespace etcdmon::collect

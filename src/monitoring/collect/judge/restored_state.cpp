@@ -42,7 +42,11 @@ struct Restored {
 void restore_nothing(const Restored& /*firing*/) {}
 
 void restore_divergence(const Restored& firing) {
-  firing.member.divergence.earlier.emplace(firing.since, firing.alert.detail);
+  firing.member.divergence.different_hash = {firing.since, firing.alert.detail, firing.now};
+}
+
+void restore_revisions(const Restored& firing) {
+  firing.member.divergence.different_revision = {firing.since, firing.alert.detail, firing.now};
 }
 
 void restore_starts(const Restored& firing) {
@@ -119,14 +123,19 @@ JudgeStatePtr make_judge_state(const std::vector<model::Alert>& firing, Now now)
     const auto id = member_of_alert(alert);
     MemberMemory no_member;
     auto& member = id.none() ? no_member : memory_of(*state, id, now.steady);
+    if (check == Check::kRevisionDivergence)
+      restore_revisions({alert, since, now.steady, *state, member});
     kRestores.at(static_cast<std::size_t>(*check))({alert, since, now.steady, *state, member});
   }
   // Without a majority, several members would have an alert.
   const auto differs = [](const MemberMemory& member) {
-    return member.divergence.earlier.has_value();
+    return member.divergence.different_hash || member.divergence.different_revision;
   };
-  if (std::ranges::count_if(state->members, differs) == 1)
-    std::ranges::find_if(state->members, differs)->divergence.outvoted_in = Check::kDataDivergence;
+  if (std::ranges::count_if(state->members, differs) == 1) {
+    auto& memory = std::ranges::find_if(state->members, differs)->divergence;
+    memory.outvoted_in =
+        memory.different_hash ? Check::kDataDivergence : Check::kRevisionDivergence;
+  }
   return state;
 }
 

@@ -326,7 +326,8 @@ TEST_F(SingleFaults, RevisionDivergence) {
   EXPECT_EQ(cluster.problems(), "RevisionDivergence(b)");
   EXPECT_EQ(cluster.verdict(Check::kRevisionDivergence, "b").severity, Severity::kCritical);
   EXPECT_EQ(cluster.verdict(Check::kRevisionDivergence, "b").detail,
-            "At raft index 100: b at 49, a at 50 and c at 50.");
+            "After the same writes, b is at least 1 revision behind a and b is at least 1 "
+            "revision behind c.");
 }
 
 // As the latency probes do: every 3 s at first, then every 6 s.
@@ -353,7 +354,7 @@ TEST_F(SingleFaults, RevisionDivergenceAlthoughTheRaftIndexMovesNowAndThen) {
   }
 }
 
-TEST_F(SingleFaults, RevisionsAreComparedOnlyWhileTheClusterIsIdle) {
+TEST_F(SingleFaults, UnorderedRevisionsOfABusyClusterProveNothing) {
   cluster["b"].revision = 49;
   for (int i = 0; i < 60; ++i) {
     for (const auto* name : {"a", "b", "c"}) ++cluster[name].applied;

@@ -10,6 +10,7 @@
 
 #include "collect/judge/changes.hpp"
 #include "collect/judge/commit_memory.hpp"
+#include "collect/judge/divergence_memory.hpp"
 #include "collect/judge/identity.hpp"
 #include "collect/judge/judge.hpp"
 #include "collect/judge/leak_memory.hpp"
@@ -72,12 +73,6 @@ struct LearnerMemory {
   std::optional<SteadyTime> caught_up_since;
   std::optional<std::uint64_t> best_lag;
   SteadyTime progress_at;
-};
-
-struct DivergenceMemory {
-  std::optional<model::Check> outvoted_in;  ///< a majority had other data (divergence.cpp)
-  /// Hashes differed before a restart of the monitor: since when, and the detail of the verdict.
-  std::optional<std::pair<SteadyTime, std::string>> earlier;
 };
 
 /// What events last reported about a member (events.cpp).
