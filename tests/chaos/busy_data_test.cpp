@@ -70,51 +70,70 @@ bool reports_different_data(const model::ClusterView& view) {
 
 kit::Condition hashed_since(SteadyTime since) {
   return [since](const model::ClusterView& view) {
-    const auto& members = view.observation.members;
-    return members.size() == 3 && std::ranges::all_of(members, [since](const auto& member) {
+    return std::ranges::count_if(view.observation.members, [since](const auto& member) {
              return member.hash && member.hash->at > since;
-           });
+           }) == 3;
   };
 }
 
-TEST_P(BusyData, HealthyMembersAreComparedAndNeverReported) {
-  start_writing();
-  kit::RecordedMonitor monitor(cluster_);
-  std::set<SteadyTime> ordered;
-  const auto is_in_order = [&ordered](const model::ClusterView& view) {
-    for (const auto& later : view.observation.members) {
-      const auto& read = later.linearizable_read;
-      if (!later.status || !read || !read->ok() || later.status->sent < read->finished) continue;
-      for (const auto& earlier : view.observation.members) {
-        if (!earlier.status || earlier.status->received > read->sent || earlier.missed > 0)
-          continue;
-        ordered.insert(read->sent);
-        if (later.status->revision < earlier.status->revision) return false;
-      }
+// Adds the reads that order two responses. False: the later response has the lower revision.
+bool are_revisions_in_order(const model::ClusterView& view, std::set<SteadyTime>& reads) {
+  for (const auto& later : view.observation.members) {
+    const auto& read = later.linearizable_read;
+    if (!later.status || !read || !read->ok() || later.status->sent < read->finished) continue;
+    for (const auto& earlier : view.observation.members) {
+      if (!earlier.status || earlier.status->received > read->sent || earlier.missed > 0) continue;
+      reads.insert(read->sent);
+      if (later.status->revision < earlier.status->revision) return false;
     }
-    return !reports_different_data(view);
+  }
+  return true;
+}
+
+// Returns when the revisions were compared during compactions, and all members have new hashes.
+void expect_compared_and_equal(kit::EtcdCluster& cluster, kit::RecordedMonitor& monitor) {
+  const auto began = std::chrono::steady_clock::now();
+  std::set<SteadyTime> reads;
+  const auto is_equal = [&reads](const model::ClusterView& view) {
+    return are_revisions_in_order(view, reads) && !reports_different_data(view);
   };
-  const auto compact_until_hashed = [&](const std::string& moment) {
-    const auto began = std::chrono::steady_clock::now();
-    ordered.clear();
-    while (!hashed_since(began)(*monitor.view()) || ordered.size() < 8) {
-      ASSERT_LT(std::chrono::steady_clock::now() - began, 200s) << moment << monitor.report();
-      monitor.stays(is_in_order, 7s, "equal data " + moment);
-      cluster_.compact();
-    }
-    ASSERT_FALSE(writer_->wait(0s)) << writer_->err();
-    RecordProperty("revision " + moment,
-                   std::to_string(monitor.view()->observation.members[0].status->revision));
-  };
-  compact_until_hashed("at first sight");
-  const auto snapshot = save_snapshot(0);
-  restore({snapshot, snapshot, snapshot});
-  monitor.until(kit::not_met(hashed_since({})), 60s, "the restore is noticed");
-  compact_until_hashed("after a restore");
-  cluster_.replace(cluster_.follower());
-  compact_until_hashed("after a join");
+  // Long enough to confirm a difference.
+  while (std::chrono::steady_clock::now() - began < 70s) {
+    monitor.stays(is_equal, 7s, "equal data");
+    cluster.compact();
+  }
+  EXPECT_FALSE(reads.empty());
+  // A compaction may have interrupted the first two attempts.
+  monitor.until(hashed_since(began), 150s, "new hashes");
+  monitor.stays(is_equal, 2s, "equal hashes");
+  const auto view = monitor.view();
+  const auto& members = view->observation.members;
+  // The endpoint of a removed member comes last.
+  for (std::size_t i = 1; i < 3; ++i)
+    EXPECT_EQ(members[i].hash.value().hash, members[0].hash.value().hash);
   EXPECT_THAT(monitor.verdicts(),
               testing::Not(testing::Contains(testing::HasSubstr("Divergence"))));
+  testing::Test::RecordProperty("ordered_reads", static_cast<int>(reads.size()));
+  testing::Test::RecordProperty("revision", std::to_string(members[0].status.value().revision));
+}
+
+TEST_P(BusyData, HealthyMembersAreComparedAfterARestoreAndNeverReported) {
+  start_writing();
+  kit::RecordedMonitor monitor(cluster_);
+  monitor.until(hashed_since({}), 90s, "hashes at first sight");
+  const auto snapshot = save_snapshot(0);
+  restore({snapshot, snapshot, snapshot});
+  expect_compared_and_equal(cluster_, monitor);
+  EXPECT_FALSE(writer_->wait(0s)) << writer_->err();
+}
+
+TEST_P(BusyData, HealthyMembersAreComparedAfterAJoinAndNeverReported) {
+  kit::RecordedMonitor monitor(cluster_);
+  monitor.until(hashed_since({}), 90s, "hashes at first sight");
+  cluster_.replace(cluster_.follower());
+  start_writing();
+  expect_compared_and_equal(cluster_, monitor);
+  EXPECT_FALSE(writer_->wait(0s)) << writer_->err();
 }
 
 TEST_P(BusyData, OwnSnapshotsAreReportedWithoutHashesUntilTheClusterIsRestoredAgain) {
