@@ -27,7 +27,8 @@ class BusyData : public testing::TestWithParam<kit::EtcdVersion> {
   void start_writing() {
     writer_.emplace(std::vector<std::string>{
         kit::monitor_binary(), "bench", "write", "--duration=10m", "--clients=8", "--test-cluster",
-        "--force", fmt::format("--endpoints={}", fmt::join(cluster_.endpoints(), ","))});
+        "--force", "--clear-prefix",
+        fmt::format("--endpoints={}", fmt::join(cluster_.endpoints(), ","))});
   }
   std::string save_snapshot(std::size_t member) {
     const auto file = dir_.file(fmt::format("{}.db", member));

@@ -427,7 +427,7 @@ void Collector::on_hash_check_due(const Timeline::Due& due) {
 void Collector::compare_data_if_due() {
   const auto& watches = watches_.list();
   const auto now = steady_clock::now();
-  if (!schedule_.pace().is_overloaded() && ordered_reads_.take_due(facts_of(watches), now))
+  if (ordered_reads_.take_due(facts_of(watches), now))
     scope_.spawn("ordered reads", read_in_order());
   if (context_.options.monitoring.hash_check_interval.count() == 0) return;
   // A scan during a maintenance would count as one of its pauses.
