@@ -108,6 +108,8 @@ class LostData(MonitorCase):
         accepted = self.command(*accept, "--yes")
         self.assertEqual(accepted.returncode, 0, accepted)
         self.wait("exit code 0", lambda: self.status().returncode == 0)
+        self.wait("the end of the alert", lambda: all(each["rule"] != "DataLost" for each in self.api("alerts")["alerts"]))
+        self.assertNotIn("restore", self.status().stdout)
         self.assertIn(f"/api/v1/losses/{accept[2]}/accept", json.dumps(self.api("audit")))
 
         self.restart_monitor()

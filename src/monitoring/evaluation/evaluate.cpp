@@ -69,6 +69,7 @@ void add_reports(const State& state, const Reports& reports, ClusterView& view) 
 }
 
 DataDamage damage_in(const State& state, const ClusterView& view) {
+  if (collect::is_loss_accepted(*state.judged)) return DataDamage::kNone;
   if (collect::find_data_loss(*state.judged)) return DataDamage::kLost;
   return view.assessment.has_verdict(model::Check::kDataRolledBack) ? DataDamage::kRolledBack
                                                                     : DataDamage::kNone;

@@ -134,7 +134,7 @@ std::vector<Rule> data_rules() {
                    .impact = "Applications have been missing their keys since {since}.",
                    .past = {"The cluster had lost its data.",
                             "Applications were missing their keys."}},
-       .ended = {Condition::kClusterWorks,
+       .ended = {Condition::kNone,
                  "The data loss in {cluster} is no longer reported. The alert lasted {duration}."},
        .next = {&recover_data},
        .relations = {.cause = CauseKind::kData}},

@@ -145,7 +145,11 @@ void report_loss(const CheckContext& context, std::int64_t before, std::int64_t 
       fmt::format("The cluster {} has lost its data: it started empty, and its revision dropped "
                   "from {} to {}.",
                   context.input.cluster(), before, now),
-      "Its data directories were probably deleted, or their volumes are not mounted.",
+      // The time gives each loss an ID of its own, also after a restart of the monitor.
+      fmt::format(
+          "Its data directories were probably deleted, or their volumes are not mounted. "
+          "The loss was noticed at {}.",
+          to_rfc3339(std::chrono::floor<std::chrono::seconds>(context.input.observation.at.wall))),
       static_cast<double>(now), static_cast<double>(before)};
 }
 
@@ -450,20 +454,20 @@ void report_changes(const CheckContext& context, VerdictCollector& verdicts) {
   find_removed_majority(context, cluster);
   if (!may_absent_member_have_data(context)) forget_if_old(now, cluster.rolled_back);
   forget_if_old(now, cluster.majority_removed);
-  if (cluster.rolled_back) {
+  if (!cluster.rolled_back) {
+    cluster.loss.reset();
+  } else if (!cluster.loss || !is_loss_accepted(context.memory)) {
     auto verdict = verdict_of_change(Check::kDataRolledBack, *cluster.rolled_back);
     if (cluster.loss) verdict.severity = Severity::kCritical;
     verdict.is_data_at_risk = is_data_at_risk(context);
     verdicts.add(std::move(verdict));
-  } else {
-    cluster.loss.reset();
   }
   if (cluster.majority_removed)
     verdicts.add(verdict_of_change(Check::kMajorityRemoved, *cluster.majority_removed));
 }
 
 std::optional<DataLoss> find_data_loss(const JudgeState& state) {
-  return state.cluster.loss;
+  return is_loss_accepted(state) ? std::nullopt : state.cluster.loss;
 }
 
 void note_lost_revision(JudgeState& state, std::int64_t revision) {
@@ -471,7 +475,11 @@ void note_lost_revision(JudgeState& state, std::int64_t revision) {
 }
 
 void note_accepted_loss(JudgeState& state, std::string id) {
-  state.cluster.accepted_loss = std::move(id);
+  if (!id.empty()) state.cluster.accepted_loss = std::move(id);
+}
+
+bool is_loss_accepted(const JudgeState& state) {
+  return state.cluster.rolled_back && reported_loss(state.cluster) == state.cluster.accepted_loss;
 }
 
 bool is_loss_suspected(const JudgeState& state) {

@@ -25,9 +25,11 @@ std::optional<DataLoss> find_data_loss(const JudgeState& state);
 /// may have reached its number again, so the cluster's own revision need not show that.
 void note_lost_revision(JudgeState& state, std::int64_t revision);
 
-/// `id`: the loss that an operator has accepted (see model::loss_id()); empty: none. Its data is no
-/// longer at risk.
+/// `id`: the loss that an operator has accepted (see model::loss_id()); empty: none since the last
+/// call. Its data is no longer at risk, and a cluster that started empty no longer has a problem.
 void note_accepted_loss(JudgeState& state, std::string id);
+/// Whether that is the cluster's newest loss.
+bool is_loss_accepted(const JudgeState& state);
 
 /// When a majority last answered, it had a lower revision than before. That is reported only once
 /// it has lasted for some seconds, but a member that is started meanwhile loses its data too.

@@ -296,9 +296,12 @@ TEST(DataAtRisk, EndsOnlyForTheLossThatWasAccepted) {
     for (const auto& step : row.before) switch_data(step, cluster);
     note_accepted_loss(cluster.state(), named);
     cluster.run(2);
+    note_accepted_loss(cluster.state(), {});  // its alert has resolved
     for (const auto& step : row.after) switch_data(step, cluster);
     EXPECT_EQ(cluster.assessment.is_data_at_risk(), row.is_at_risk) << row.name;
     EXPECT_EQ(cluster.assessment.healthy, !row.is_at_risk) << row.name;
+    EXPECT_EQ(cluster.assessment.has_verdict(model::Check::kDataRolledBack), row.is_at_risk)
+        << row.name;
   }
 }
 
