@@ -37,7 +37,7 @@ PLATFORM_CONDITION = re.compile(r"^\s*#\s*(el)?if.*\b(_*(WIN\d|MINGW|MSC_|APPLE|
 DECIDES = re.compile(r"^alert/(cause/(diagnosis|measurements)|headline/(ranking|ranked_view)|conclusion/\w+|incident/incident_cause|problem/(course|relations|present_problems))\.hpp$")
 JUDGES_PROBLEMS = re.compile(
     r"alert/(cause/explains|headline/problem|incident/join_reason|rules/ended)\.hpp"
-    r"|\b(ref_of|can_produce|explains|sustains|is_same_problem|is_same_kind|problem_of|refutes_end|doubt_about_end)\("
+    r"|\b(ref_of|can_produce|explains|sustains|is_same_problem|is_same_kind|problem_of|end_evidence)\("
     r"|\bAssessment\b|\bevidence [=!]="
 )
 TIMES_OF_ALERTS = re.compile(r"\b(pending_since|cleared_at|returned_at)\b|alert/problem/present_problems\.hpp")

@@ -166,6 +166,21 @@ std::string runbook_of(std::string_view rule) {
   return "docs/runbooks/" + std::string(rule) + ".md";
 }
 
+const model::CertificateFacts* find_certificate(const model::Observation& seen,
+                                                std::string_view subject) {
+  const model::CertificateFacts* first = nullptr;
+  for (const auto& member : seen.members) {
+    for (const auto& certificate : member.certificates) {
+      const bool is_named =
+          subject == certificate.where || subject == subject_of(member) + ' ' + certificate.where;
+      // While the CA is being replaced, the members have different ones.
+      if (is_named && (first == nullptr || certificate.not_after < first->not_after))
+        first = &certificate;
+    }
+  }
+  return first;
+}
+
 std::string subject_of(const model::MemberFacts& facts) {
   if (!facts.entry.name.empty()) return facts.entry.name;
   return facts.entry.id.none() ? facts.endpoint : to_hex(facts.entry.id);

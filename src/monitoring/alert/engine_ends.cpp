@@ -1,6 +1,7 @@
 // When alerts end.
 #include <algorithm>
 
+#include "alert/end_evidence.hpp"
 #include "alert/engine.hpp"
 #include "alert/headline/headline.hpp"
 #include "alert/incident/join_reason.hpp"
@@ -20,16 +21,8 @@ namespace {
 // How long an alert keeps firing without data: a restarting member is not healthy yet.
 constexpr std::chrono::minutes kUnread{10};
 
-// The problem of a removed member cannot return, unless the member is only being replaced.
+// The problem of a removed member cannot return.
 constexpr std::chrono::seconds kAfterRemoval{30};
-
-bool has_left(const Alert& alert, const RuleInput& input) {
-  const auto id = alert.labels->find("member_id");
-  const auto& listed = input.seen.membership.members;
-  return id != alert.labels->end() && !listed.empty() &&
-         std::ranges::none_of(listed,
-                              [&id](const auto& one) { return to_hex(one.id) == id->second; });
-}
 
 // After a restart, most rules need some pages of /metrics to find their problem again. A member's
 // first answer shows that it is back, and the first health check that an outage is over.
@@ -129,13 +122,15 @@ bool Engine::is_unread(const Alert& alert, const RuleInput& input) const {
 // Whether the problem may continue although its rule does not find it.
 bool Engine::may_continue(AlertRecord& record, const Slot& slot, const RuleInput& input) {
   if (slot.active.user) return false;
-  auto doubt = doubt_about_end(input, record.alert);
   auto& alert = record.alert;
-  if (doubt) alert.evidence = doubt->text.empty() ? Evidence::kAssumed : Evidence::kHidden;
+  const auto obstacle = end_evidence(alert, {input.seen, input.members, input.assessment}).obstacle;
+  const bool is_in_doubt = obstacle != Obstacle::kNone;
+  if (is_in_doubt)
+    alert.evidence = obstacle == Obstacle::kUnobserved ? Evidence::kAssumed : Evidence::kHidden;
   // An end that was seen before still counts.
   if (alert.evidence == Evidence::kAssumed) record.last_true = input.seen.at.steady;
   if (alert.evidence == Evidence::kHidden) {
-    auto text = doubt ? std::move(doubt->text) : ending_text(alert.rule, alert.subject);
+    auto text = is_in_doubt ? hidden_text(alert, obstacle) : ending_text(alert.rule, alert.subject);
     if (alert.summary != text) {
       alert.summary = std::move(text);
       alert.summary_after_outage.clear();
@@ -143,7 +138,7 @@ bool Engine::may_continue(AlertRecord& record, const Slot& slot, const RuleInput
       touch(record);
     }
   }
-  return doubt.has_value();
+  return is_in_doubt;
 }
 
 // Whether an alert that explains this one is about to fire. Reads through a member with a slow disk
@@ -217,7 +212,8 @@ void Engine::resolve_missing(Slot& slot, Now now, const RuleInput& input, Events
     if (firing && record->remembered) keep = std::max(keep, look_back_of(slot.active));
     const bool unread = firing && slot.active.rule->measures() && is_unread(alert, input);
     if (unread) keep = std::max<std::chrono::seconds>(keep, kUnread);
-    if (firing && !slot.active.user && has_left(alert, input)) keep = std::min(keep, kAfterRemoval);
+    if (firing && !slot.active.user && has_left(alert, input.seen))
+      keep = std::min(keep, kAfterRemoval);
     const bool is_in_doubt = firing && may_continue(*record, slot, input);
     if (alert.evidence != Evidence::kAssumed)
       note_missing(*record, *slot.active.rule, is_in_doubt, input.assessment, now);

@@ -142,5 +142,8 @@ struct Breach {
 
 /// The member's name, its id if it has no name, or its endpoint if it is not known yet.
 std::string subject_of(const model::MemberFacts& facts);
+/// The certificate that the subject of a finding names; nullptr: it is not known.
+const model::CertificateFacts* find_certificate(const model::Observation& seen,
+                                                std::string_view subject);
 
 }  // namespace etcdmon::alert

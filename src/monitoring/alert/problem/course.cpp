@@ -23,8 +23,6 @@ using model::Evidence;
 constexpr std::chrono::seconds kOutageIsOver{5};
 // A quorum that is lost again after this time is another outage, also if its alert still fires.
 constexpr std::chrono::minutes kNextOutage{1};
-// After a repair, the streams between two followers take this long to recover.
-constexpr std::chrono::seconds kLinksRecover{30};
 // A problem that was hidden for this long may have been repaired and have returned meanwhile.
 constexpr std::chrono::minutes kLongAbsence{2};
 // Nothing measures these while a member is away.
@@ -74,16 +72,6 @@ std::vector<Duration> parts_of(const ProblemRecord& record, const model::Alert& 
 
 }  // namespace
 
-bool is_recovering(const Report& report, const model::Assessment& assessment) {
-  const auto& alert = *report.alert;
-  // A partition is critical only while the cluster has no quorum.
-  const bool has_caused_outage = report.stage.severity < model::Severity::kCritical &&
-                                 report.severity_since > alert.firing_since;
-  return has_caused_outage && assessment.at.wall - report.severity_since < kLinksRecover &&
-         assessment.partition.cut_off.empty() &&
-         ref_of(alert.rule, {}).kind == ProblemKind::kPartition;
-}
-
 Phase phase_of_firing(const model::Alert& alert, bool has_stopped) {
   switch (alert.evidence) {
     case Evidence::kFound:
@@ -107,11 +95,11 @@ bool set_phase(Report& report, Phase phase, WallTime now) {
   return true;
 }
 
-bool note_pauses(ProblemRecord& record, WallTime now) {
-  if (!kinds::kOutages.has(record.key.family)) return false;
+void note_pauses(ProblemRecord& record, WallTime now) {
+  if (!kinds::kOutages.has(record.key.family)) return;
   const auto present = std::ranges::find(record.reports, Phase::kPresent, &Report::phase);
   if (present != record.reports.end()) {
-    if (!record.paused_at) return false;
+    if (!record.paused_at) return;
     const auto& alert = *present->alert;
     if (now - *record.paused_at >= kOutageIsOver)
       record.returned_at =
@@ -119,15 +107,15 @@ bool note_pauses(ProblemRecord& record, WallTime now) {
     if (record.key.family == ProblemKind::kNoQuorum && now - *record.paused_at >= kNextOutage)
       record.since = *record.returned_at;
     record.paused_at.reset();
-    return true;
+    return;
   }
   // Several rules and members may report one outage. Another outage may keep their alerts firing.
   std::optional<WallTime> end;
   for (const auto& report : record.reports) {
-    if (!report.alert->cleared_at) return false;
+    if (!report.alert->cleared_at) return;
     end = std::max(end, report.alert->cleared_at);
   }
-  return std::exchange(record.paused_at, end) != end;
+  record.paused_at = end;
 }
 
 void note_absence(ProblemRecord& record, const model::Assessment& assessment) {

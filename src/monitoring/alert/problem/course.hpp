@@ -10,15 +10,12 @@ namespace etcdmon::alert {
 
 struct RuleInput;  // alert/rule_input.hpp
 
-/// Whether the report is about a partition that has just given the quorum back, and of which only
-/// links between followers are left. Their measurements are older than the repair.
-bool is_recovering(const Report& report, const model::Assessment& assessment);
 /// `has_stopped`: the view of its cluster shows that the problem has ended.
 Phase phase_of_firing(const model::Alert& alert, bool has_stopped);
 /// Also notes the breaks of the report. False: it has this phase already.
 bool set_phase(Report& report, Phase phase, WallTime now);
-/// Sets ProblemRecord::paused_at and returned_at, if the problem is an outage. True: they changed.
-bool note_pauses(ProblemRecord& record, WallTime now);
+/// Sets ProblemRecord::paused_at and returned_at, if the problem is an outage.
+void note_pauses(ProblemRecord& record, WallTime now);
 
 /// Ends the span of a partition or of failing requests that the absence of a member has hidden for
 /// long. If the problem returns, its end states the longest span as a lower bound.

@@ -6,9 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include <fmt/format.h>
-
 #include "alert/cause/diagnosis.hpp"
+#include "alert/end_evidence.hpp"
 #include "alert/engine_state.hpp"
 #include "alert/headline/cause_problem.hpp"
 #include "alert/headline/failed_requests.hpp"
@@ -41,22 +40,6 @@ bool is_at_risk(const ClusterView& cluster) {
   const bool has_majority =
       cluster.assessment.service.reads == true || model::requests_wait(cluster.assessment);
   return has_majority && quorum.voters >= 3 && quorum.failures_tolerated == 0;
-}
-
-// The certificate that a finding names; nullptr if it is not known.
-const model::CertificateFacts* certificate_of(std::string_view subject,
-                                              const ClusterView& cluster) {
-  const model::CertificateFacts* first = nullptr;
-  for (const auto& member : cluster.observation.members) {
-    for (const auto& certificate : member.certificates) {
-      const bool is_named = subject == certificate.where ||
-                            subject == fmt::format("{} {}", subject_of(member), certificate.where);
-      // While the CA is being replaced, the members have different ones.
-      if (is_named && (first == nullptr || certificate.not_after < first->not_after))
-        first = &certificate;
-    }
-  }
-  return first;
 }
 
 // The other members reached it before the monitor lost them too, and have not reported again yet.
@@ -113,7 +96,7 @@ void add_state(std::string_view subject, const ClusterView& cluster, Problem& pr
       problem.is_repaired = model::is_corruption_repaired(cluster.observation, cluster.assessment);
       return;
     case kCertificateExpired:
-      if (const auto* const expired = certificate_of(subject, cluster)) {
+      if (const auto* const expired = find_certificate(cluster.observation, subject)) {
         problem.since = expired->not_after;
         problem.is_start_unobserved = false;
       }
@@ -132,7 +115,7 @@ void add_state(std::string_view subject, const ClusterView& cluster, Problem& pr
           problem.kind = kFollowersApart;
       } else if (ref_of(problem).kind == ProblemKind::kExpiringCertificate) {
         // Applications cannot use one that is not valid yet, so the text of the alert is shown.
-        const auto* const found = certificate_of(subject, cluster);
+        const auto* const found = find_certificate(cluster.observation, subject);
         if (found != nullptr && found->not_before <= cluster.assessment.at.wall)
           problem.expires = found->not_after;
       }
@@ -188,79 +171,6 @@ std::size_t verdict_of(const model::Alert& alert, const ClusterView& cluster) {
     return rule_of(verdict) == alert.rule && verdict.subject == alert.subject;
   });
   return static_cast<std::size_t>(found - verdicts.begin());
-}
-
-// Whether the share of a member that the rule measures, such as that of its quota, is within the
-// limit now.
-bool is_within_limit(const model::Alert& alert, const ClusterView& cluster) {
-  const auto* const rule = find_rule(alert.rule);
-  const bool has_share =
-      rule != nullptr && rule->chart && rule->chart->whole != model::Metric::kCount;
-  if (!has_share || !alert.threshold) return false;
-  const auto& members = cluster.observation.members;
-  const auto found = std::ranges::find(members, alert.subject, &subject_of);
-  const auto member = static_cast<std::size_t>(found - members.begin());
-  if (member >= cluster.members.size()) return false;
-  const auto& values = cluster.members[member].values;
-  const auto value = values.get(rule->chart->metric);
-  const auto limit = rule->chart->threshold(*alert.threshold, values);
-  return value && limit && !rule->passes(*value, *limit);
-}
-
-// The same rule finds another member, whose alert is still waiting to fire.
-bool has_moved(const model::Alert& alert, const ClusterView& cluster) {
-  return std::ranges::any_of(*cluster.alerts, [&alert](const model::AlertPtr& other) {
-    return other->state == AlertState::kPending && other->evidence == model::Evidence::kFound &&
-           other->rule == alert.rule;
-  });
-}
-
-// Without a quorum, nothing proves that the problem of a member has ended, unless it was seen to
-// end before.
-bool can_prove_end(const model::Alert& alert, const model::Assessment& assessment) {
-  if (assessment.quorum.has_quorum != false)
-    return assessment.quorum.has_quorum == true && assessment.healthy.has_value();
-  const auto lost_at = assessment.at.wall - (assessment.at.steady - assessment.service.since);
-  return alert.cleared_at && *alert.cleared_at + kHiddenWithin < lost_at;
-}
-
-bool is_over(const model::Alert& alert, const Problem& problem, const ClusterView& cluster) {
-  const auto& assessment = cluster.assessment;
-  const auto check = model::parse_check(alert.rule);
-  const auto is_judged_over = [&] {
-    return check && verdict_of(alert, cluster) == assessment.verdicts.size();
-  };
-  const bool is_symptom = (kinds::kSymptoms | kinds::kSlowWatchers).has(ref_of(problem).kind);
-  if (is_symptom && (alert.evidence == Evidence::kEnding || alert.evidence == Evidence::kHidden))
-    return assessment.quorum.has_quorum == true && !has_moved(alert, cluster);
-  if (ref_of(problem).kind == ProblemKind::kExpiringCertificate)
-    return alert.evidence == Evidence::kEnding &&
-           certificate_of(alert.subject, cluster) != nullptr && is_judged_over();
-  const bool is_about_health =
-      check == model::Check::kMonitorIsolated ||
-      (check && definition_of(*check).effect == model::CheckEffect::kUnhealthy);
-  // In a healthy cluster, nothing hides a problem any more.
-  const bool is_gone = alert.evidence == Evidence::kEnding ||
-                       (alert.evidence == Evidence::kHidden && assessment.healthy == true);
-  if (problem.kind == HeadlineKind::kOther && !is_about_health)
-    return (is_gone && alert.cleared_at) || is_within_limit(alert, cluster);
-  if (!can_prove_end(alert, assessment)) return false;
-  if (kind_of(alert.rule, {}) == HeadlineKind::kOneMoreFailure)
-    return assessment.quorum.failures_tolerated > 0;
-  if (problem.kind == HeadlineKind::kCertificateExpired) return problem.since > assessment.at.wall;
-  return is_judged_over();
-}
-
-// An alert fires for some time after its problem has ended. nullopt: the problem lasts.
-std::optional<WallTime> end_of(const model::Alert& alert, const Problem& problem,
-                               const ClusterView& cluster) {
-  const auto now = cluster.assessment.at.wall;
-  const auto& elections = cluster.assessment.leader.history;
-  if (ref_of(problem).kind == ProblemKind::kElections && !elections.empty() &&
-      elections.back().at + kElectionsLast <= now)
-    return elections.back().at + kElectionsLast;
-  if (!is_over(alert, problem, cluster)) return std::nullopt;
-  return std::min(alert.cleared_at.value_or(now), now);
 }
 
 bool is_planned(const ClusterView& cluster, std::string_view rule, std::string_view subject) {
@@ -388,13 +298,13 @@ Problem problem_of(const model::Alert& alert, const ClusterView* cluster) {
   if (cluster == nullptr) return problem;
   problem.otherwise = effect_of_others(*cluster);
   add_state(alert.subject, *cluster, problem);
-  const auto until = end_of(alert, problem, *cluster);
-  if (!until) return problem;
+  const auto evidence = end_evidence(alert, facts_of(*cluster));
+  if (evidence.proof < Proof::kAbsent) return problem;
   // The present state of the cluster says nothing about a problem that is over.
   const auto otherwise = problem.otherwise;
   problem = stated_problem_of(alert);
   problem.otherwise = otherwise;
-  problem.until = until;
+  problem.until = evidence.ended_at;
   add_past_state(alert.member_state, problem);
   return problem;
 }

@@ -5,6 +5,7 @@
 #include <memory>
 #include <tuple>
 
+#include "alert/end_evidence.hpp"
 #include "alert/headline/headline.hpp"
 #include "alert/incident/incident_book.hpp"
 #include "alert/problem/course.hpp"
@@ -63,13 +64,16 @@ Rank rank_of(const model::Alert& alert) {
                             alert.pending_since));
 }
 
-// Whether the new version of an alert that fires may be news to a reader.
-bool may_be_news(const Report& known, const model::Alert& alert, const Stage& stage) {
-  const auto& before = *known.alert;
-  return stage.severity != known.stage.severity || before.labels != alert.labels ||
-         before.incident != alert.incident || before.pending_since != alert.pending_since ||
-         course_of(before) != course_of(alert) ||
-         (stage.slowness > known.stage.slowness && stage.slowness >= kSlowdownAsNews);
+void judge_resolved(Report& report, bool is_pending, const ProblemRecord& record,
+                    const model::ClusterView* view, WallTime now) {
+  const auto& alert = *report.alert;
+  const bool is_settled =
+      view == nullptr || end_evidence(alert, facts_of(*view)).proof >= Proof::kSettled;
+  set_phase(report, is_settled && !is_pending ? Phase::kOver : Phase::kUnconfirmed, now);
+  report.failures_tolerated.reset();
+  if (view != nullptr && kinds::kLostMember.has(record.key.family) &&
+      view->assessment.quorum.has_quorum == true && has_left(alert, view->observation))
+    report.failures_tolerated = view->assessment.quorum.failures_tolerated;
 }
 
 std::optional<WallTime> end_of_last_outage(std::span<ProblemRecord* const> records) {
@@ -118,7 +122,7 @@ std::vector<ProblemPtr> ProblemBook::step(const Step& step, Now now) {
 void ProblemBook::restore(const ProblemRecord& saved) {
   auto& entry = entries_[{!saved.is_built_in, saved.key}];
   entry.record = saved;
-  ++entry.record.revision;
+  entry.published.reset();
   for (auto& report : entry.record.reports) {
     report.rank = rank_of(*report.alert);
     known_[report.alert->id] = {&entry};
@@ -150,7 +154,6 @@ void ProblemBook::note_resolved(const model::Alert& alert, const Step& step, Now
                              other.resolved_at >= record.spans.ended.back().since))
       each.end = end_of(record, other, step.input, step.incidents.find(each.incident.id));
   }
-  ++record.revision;
   touch(entry);
 }
 
@@ -187,11 +190,9 @@ void ProblemBook::note_not_firing(const std::string& id, Entry& entry, bool is_p
     forgotten.summary = forgotten_text(forgotten.rule, forgotten.cluster);
     note_resolved(forgotten, step, now);
   }
-  if (entry.record.is_built_in ||
-      !set_phase(report, is_pending ? Phase::kUnconfirmed : Phase::kOver, now.wall))
-    return;
-  ++entry.record.revision;
-  touch(entry);
+  if (!entry.record.is_built_in &&
+      set_phase(report, is_pending ? Phase::kUnconfirmed : Phase::kOver, now.wall))
+    touch(entry);
 }
 
 void ProblemBook::note_firing(const AlertRecord& fired, const Step& step, Now now) {
@@ -204,7 +205,6 @@ void ProblemBook::note_firing(const AlertRecord& fired, const Step& step, Now no
   auto* report = report_in(record, alert.id);
   const bool begins = report == nullptr || !report->fires();
   const auto stage = stage_of(alert);
-  if (is_first || may_be_news(*report, alert, stage)) ++record.revision;
   if (begins) note_start(alert, record);
   if (report == nullptr) report = &record.reports.emplace_back();
   if (begins) *report = {};
@@ -236,8 +236,6 @@ void ProblemBook::note_departures(const Step& step) {
             member->second != to_hex(change.member))
           continue;
         report.end = left_text(alert.rule, alert.subject, alert.cluster, ending_of(alert));
-        ++entry->record.revision;
-        touch(*entry);
       }
     }
   }
@@ -246,56 +244,45 @@ void ProblemBook::note_departures(const Step& step) {
 void ProblemBook::judge_built_in(const Step& step, Now now) {
   const auto entries = built_in();
   note_members(step, now);
-  // Its alert still fires, although the view shows that the problem has ended.
-  const auto has_stopped = [&](const model::Alert& alert) {
-    if (step.view == nullptr || alert.evidence != model::Evidence::kFound) return false;
-    const auto found = std::ranges::find(reported_, alert.id, &Problem::alert_id);
-    return found != reported_.end() && found->until.has_value();
-  };
   std::vector<ProblemRecord*> records;
   for (auto* const entry : entries) {
     auto& record = *records.emplace_back(&entry->record);
     for (auto& report : record.reports) {
       const auto current = step.alerts.find(report.alert->id);
-      const bool has_alert = current != step.alerts.end();
-      if (!report.fires()) {
-        const bool is_refuted =
-            step.view != nullptr && refutes_end(step.view->assessment, *report.alert);
-        if (set_phase(report, has_alert || is_refuted ? Phase::kUnconfirmed : Phase::kOver,
-                      now.wall))
-          ++record.revision;
-        continue;
-      }
-      const auto& [alert, basis] = std::tie(current->second.alert, current->second.basis);
-      if (course_of(*report.alert) != course_of(alert)) note_firing(current->second, step, now);
-      const bool heals = step.view != nullptr && is_recovering(report, step.view->assessment);
-      if (set_phase(report, phase_of_firing(alert, heals || has_stopped(alert)), now.wall))
-        ++record.revision;
-      // One such alert continues while one member returns and another one fails.
-      if (record.key.family == ProblemKind::kFewerMembers &&
-          report.present_since < missing_since_) {
-        report.present_since = missing_since_;
-        ++record.revision;
-      }
-      if (report.answer != basis && !counts_past(record.key.family)) {
-        report.answer = basis;
-        report.answer_holds_from = now.steady + kAnswerHolds;
-        ++record.revision;
-      }
-      const auto* const incident = step.incidents.find(report.incident.id);
-      report.incident.is_cause = incident != nullptr && incident->cause == alert.id;
+      if (report.fires())
+        judge_firing(current->second, record, report, step, now);
+      else
+        judge_resolved(report, current != step.alerts.end(), record, step.view, now.wall);
     }
-    if (note_pauses(record, now.wall)) ++record.revision;
+    note_pauses(record, now.wall);
     if (step.view != nullptr) note_absence(record, step.view->assessment);
   }
-  const auto has_changed = [](const Entry* one) { return one->published != one->record.revision; };
-  if (std::ranges::none_of(entries, has_changed)) return;
+  if (std::ranges::none_of(entries, &Entry::has_news)) return;
   relate(records, now.wall);
   const auto outage_ended_at = end_of_last_outage(records);
   for (auto* const entry : entries) {
     const auto before = std::exchange(entry->record.outage_ended_at, outage_ended_at);
-    if (has_changed(entry) || before != outage_ended_at) touch(*entry);
+    if (entry->has_news() || before != outage_ended_at) touch(*entry);
   }
+}
+
+void ProblemBook::judge_firing(const AlertRecord& fired, ProblemRecord& record, Report& report,
+                               const Step& step, Now now) {
+  const auto& alert = fired.alert;
+  if (course_of(*report.alert) != course_of(alert)) note_firing(fired, step, now);
+  const bool has_stopped =
+      step.view != nullptr &&
+      end_evidence(alert, facts_of(*step.view), report.severity_since).proof >= Proof::kFading;
+  set_phase(report, phase_of_firing(alert, has_stopped), now.wall);
+  // One such alert continues while one member returns and another one fails.
+  if (record.key.family == ProblemKind::kFewerMembers)
+    report.present_since = std::max(report.present_since, missing_since_);
+  if (report.answer != fired.basis && !counts_past(record.key.family)) {
+    report.answer = fired.basis;
+    report.answer_holds_from = now.steady + kAnswerHolds;
+  }
+  const auto* const incident = step.incidents.find(report.incident.id);
+  report.incident.is_cause = incident != nullptr && incident->cause == alert.id;
 }
 
 void ProblemBook::note_members(const Step& step, Now now) {
@@ -313,9 +300,9 @@ std::vector<ProblemPtr> ProblemBook::take_changes(Now now) {
   std::vector<ProblemPtr> changes;
   changes.reserve(touched_.size());
   for (auto* const entry : std::exchange(touched_, {})) {
-    const auto& record = entry->record;
-    changes.push_back(std::make_shared<const ProblemRecord>(record));
-    entry->published = record.revision;
+    auto& record = entry->record;
+    if (entry->has_news()) ++record.revision;
+    entry->published = changes.emplace_back(std::make_shared<const ProblemRecord>(record));
     entry->is_touched = false;
     if (record.is_over() == entry->forgotten_at.has_value()) continue;
     const std::pair key(!record.is_built_in, record.key);

@@ -95,8 +95,10 @@ class ProblemBook {
   struct Entry {
     ProblemRecord record;
     std::optional<SteadyTime> forgotten_at{};  ///< if it is over
-    std::optional<std::uint64_t> published{};  ///< its revision then; nullopt: never
+    ProblemPtr published{};                    ///< as step() has last returned it
     bool is_touched = false;                   ///< it is in `touched_`
+
+    bool has_news() const { return !published || may_be_news(*published, record); }
   };
   struct Known {
     Entry* entry = nullptr;
@@ -109,6 +111,8 @@ class ProblemBook {
                        Now now);
   void note_firing(const AlertRecord& fired, const Step& step, Now now);
   void judge_built_in(const Step& step, Now now);
+  void judge_firing(const AlertRecord& fired, ProblemRecord& record, Report& report,
+                    const Step& step, Now now);
   void note_departures(const Step& step);
   void note_members(const Step& step, Now now);
   void forget_old(Now now);

@@ -1,6 +1,7 @@
 #include "alert/problem/problem_record.hpp"
 
 #include <algorithm>
+#include <tuple>
 
 #include <fmt/format.h>
 
@@ -15,6 +16,33 @@ namespace etcdmon::alert {
 using model::Impact;
 using model::Severity;
 
+namespace {
+
+auto facts_of(const ProblemRecord& record) {
+  return std::tie(record.since, record.spans.ended, record.paused_at, record.returned_at);
+}
+
+auto facts_of(const Report& report) {
+  const auto& alert = *report.alert;
+  return std::tie(report.phase, report.stage.impact, report.stage.severity, report.severity_since,
+                  report.present_since, report.fades_until, report.is_cause_ending, report.answer,
+                  report.end, report.failures_tolerated, report.incident.id, report.relations,
+                  alert.id, alert.labels, alert.incident, alert.pending_since, alert.resolved_at,
+                  alert.evidence, alert.cleared_at, alert.paused, alert.returned_at);
+}
+
+}  // namespace
+
+bool may_be_news(const ProblemRecord& before, const ProblemRecord& after) {
+  const auto is_alike = [](const Report& was, const Report& is) {
+    const auto slowness = is.stage.slowness;
+    return facts_of(was) == facts_of(is) &&
+           (slowness <= was.stage.slowness || slowness < kSlowdownAsNews);
+  };
+  return facts_of(before) != facts_of(after) ||
+         !std::ranges::equal(before.reports, after.reports, is_alike);
+}
+
 Stage stage_of(const model::Alert& alert) {
   Stage stage{.severity = alert.severity};
   const auto* const rule = find_rule(alert.rule);
@@ -28,6 +56,14 @@ Stage stage_of(const model::Alert& alert) {
   if (rule->unit == Unit::kSeconds && alert.value && alert.threshold > 0.0)
     stage.slowness = *alert.value / *alert.threshold;
   return stage;
+}
+
+Impact Report::impact_on_requests() const {
+  if (stage.impact == Impact::kWrongData)
+    return stops_writes(alert->rule) ? Impact::kWritesFail : Impact::kNone;
+  const bool is_early_sign =
+      stage.impact == Impact::kSlow && ref_of(alert->rule, {}).kind == ProblemKind::kEarlySign;
+  return is_early_sign ? Impact::kNone : stage.impact;
 }
 
 const Relation* Report::relation_to(const Report& other) const {
@@ -86,6 +122,8 @@ model::NotifiedAlert to_notified(const Report& report, bool follows_outage) {
   const bool has_stopped = report.phase == Phase::kEnding && rule != nullptr && !rule->recurs();
   if (!report.fires() || has_stopped) {
     out.summary = has_stopped ? ending_text(out.rule, out.subject) : report.end;
+    if (const auto& tolerated = report.failures_tolerated)
+      out.summary += ' ' + tolerance_text(*tolerated);
     out.detail.clear();
     out.next = {};
   } else if (follows_outage && !report.alert->summary_after_outage.empty()) {

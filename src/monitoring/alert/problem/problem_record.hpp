@@ -58,6 +58,7 @@ struct Relation {
   bool gives_severity = false;  ///< this problem is critical only because of the other one
   bool gives_answer = false;    ///< the other problem is the answer to this one
   bool can_bring_back = false;  ///< it comes and goes, so the end of this one is no repair
+  bool is_its_outage = false;   ///< it is an outage that this problem can have caused
 
   bool operator==(const Relation&) const = default;
 };
@@ -92,6 +93,8 @@ struct Report {
   SteadyTime answer_holds_from{};
   /// The text of its end, with the duration of the whole problem. Empty while the alert fires.
   std::string end{};
+  /// Of a lost member that has left: how many failures the cluster tolerates now, if that is known.
+  std::optional<int> failures_tolerated{};
   IncidentPlace incident{};
   Rank rank{};
   std::vector<Relation> relations{};
@@ -99,6 +102,8 @@ struct Report {
   bool fires() const { return phase < Phase::kUnconfirmed; }
   bool has_break() const { return present_since == WallTime::max(); }
   bool fades(WallTime now) const { return fades_until && now < *fades_until; }
+  /// What applications notice in their requests. Wrong data and early signs do not show there.
+  model::Impact impact_on_requests() const;
   /// nullptr: they are unrelated.
   const Relation* relation_to(const Report& other) const;
   /// Whether `other` has a relation with this flag.
@@ -118,7 +123,7 @@ struct ProblemRecord {
   /// When the last outage of the cluster ended; nullopt: it has had none lately.
   std::optional<WallTime> outage_ended_at{};
   bool is_built_in = false;  ///< the alerts of users' rules have no relations
-  /// Stays the same while only values and texts change.
+  /// Rises with each version for which may_be_news().
   std::uint64_t revision = 0;
 
   /// nullptr: it has none of this alert.
@@ -128,6 +133,9 @@ struct ProblemRecord {
   bool is_consequence() const { return kinds::kConsequences.has(key.family); }
 };
 using ProblemPtr = std::shared_ptr<const ProblemRecord>;
+
+/// Whether the later version of a record differs in more than the values and texts of its alerts.
+bool may_be_news(const ProblemRecord& before, const ProblemRecord& after);
 
 /// The alert as messages show it.
 model::NotifiedAlert to_notified(const model::Alert& alert);

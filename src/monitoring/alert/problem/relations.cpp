@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <optional>
-#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -104,7 +103,9 @@ Relation relation_of(const Party& cause, const Party& effect) {
                           cause.subject == effect.subject && cause.report->phase != Phase::kHidden,
           .can_bring_back = (kCrashLoop | kFlapping | kSlowDisk).has(cause.kind) &&
                             cause.report->incident.key == effect.report->incident.key &&
-                            !is_same_kind(cause, effect) && can_produce(cause, effect)};
+                            !is_same_kind(cause, effect) && can_produce(cause, effect),
+          .is_its_outage = kinds::kOutages.has(cause.kind) && cause.record != effect.record &&
+                           cause.report->fires() && can_produce(effect, cause)};
 }
 
 // Whether the effect may outlast the cause by itself, since its measurement covers some time.
@@ -140,10 +141,9 @@ void relate_to_others(const Party& effect, const std::vector<Party>& all, WallTi
   }
   if (is_sustained) fades_until.reset();
   auto& report = *effect.report;
-  auto known = std::tie(report.relations, report.fades_until, report.is_cause_ending);
-  if (known == std::tie(relations, fades_until, is_cause_ending)) return;
-  known = std::tuple(std::move(relations), fades_until, is_cause_ending);
-  ++effect.record->revision;
+  report.relations = std::move(relations);
+  report.fades_until = fades_until;
+  report.is_cause_ending = is_cause_ending;
 }
 
 }  // namespace

@@ -12,7 +12,7 @@ namespace etcdmon::alert {
 inline constexpr std::chrono::minutes kFades{2};
 
 /// Sets Report::relations, fades_until and is_cause_ending in all of them, from their alerts and
-/// phases. Increases the revision of each record that this changes.
+/// phases.
 void relate(std::span<ProblemRecord* const> records, WallTime now);
 
 }  // namespace etcdmon::alert

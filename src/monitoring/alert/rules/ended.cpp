@@ -11,7 +11,6 @@
 #include "alert/rule.hpp"
 #include "alert/rules/leader_changes.hpp"
 #include "base/units.hpp"
-#include "model/slow_answer.hpp"
 
 namespace etcdmon::alert {
 
@@ -20,10 +19,6 @@ using namespace std::chrono_literals;
 namespace {
 
 using enum Condition;
-
-// Until then, nothing shows whether a member that has returned is fast.
-constexpr auto kFirstMeasurement = 15s;
-constexpr std::string_view kLinksAreCut = "members are cut off from each other";
 
 // "10 min" instead of "9 min 59 s".
 std::string duration_text(Duration lasted) {
@@ -54,111 +49,6 @@ std::optional<std::size_t> member_of(const RuleInput& input, const model::Alert&
       members, id->second, [](const model::MemberFacts& facts) { return to_hex(facts.entry.id); });
   if (found == members.end()) return std::nullopt;
   return static_cast<std::size_t>(found - members.begin());
-}
-
-bool is_busy(const model::Assessment& assessment, MemberId member) {
-  return assessment.has_verdict(model::Check::kBackendBusy, member) ||
-         assessment.has_verdict(model::Check::kDefragmenting, member);
-}
-
-// Why the texts would not be true; empty: they are.
-std::string_view problem_of_member(const model::Assessment& assessment, std::size_t member,
-                                   Condition needs = kMemberWorks) {
-  const auto& judged = assessment.members[member];
-  if (!judged.state.responds() || is_busy(assessment, judged.id)) return "it is not responding";
-  // Such a member writes nothing, so nothing is slow on it.
-  const bool is_cut_off = std::ranges::count(assessment.partition.cut_off, judged.name) > 0;
-  return needs == kMemberHasLoad && is_cut_off ? "it cannot reach the leader" : "";
-}
-
-// A short defragmentation, for example. It does not end or hide the slowness of the member.
-bool is_busy_for_a_moment(const model::Assessment& assessment, std::size_t member) {
-  const auto& judged = assessment.members[member];
-  return assessment.at.steady - judged.since < model::kLongestStall &&
-         is_busy(assessment, judged.id);
-}
-
-// The first sign that an outage returns. Its proof takes several seconds more.
-bool are_all_voters_in_doubt(const model::Assessment& assessment) {
-  return std::ranges::none_of(assessment.members, [](const model::MemberAssessment& member) {
-    return member.voter && member.state.responds() && member.state.settled;
-  });
-}
-
-// The state of the cluster is known.
-std::string_view problem_of_cluster(const model::Assessment& assessment, Condition needs) {
-  const auto& quorum = assessment.quorum;
-  if (quorum.has_quorum == false) return "it is not accepting writes";
-  // Reads prove only seconds later that quorum is lost.
-  if (quorum.available < quorum.quorum_size && assessment.service.reads != true)
-    return "too few of its members are up";
-  if (assessment.leader.disputed) return "two members claim to be the leader";
-  const bool needs_writes = needs == kMemberHasLoad || needs == kWritesWork;
-  if (needs_writes && assessment.service.writes == false) return "it refuses all writes";
-  if (needs == kWritesWork && are_all_voters_in_doubt(assessment))
-    return "its reads are timing out";
-  return {};
-}
-
-// A member that was down has not returned just because its peers no longer report about it.
-bool may_be_at_risk(const model::Assessment& assessment) {
-  return assessment.quorum.failures_tolerated == 0 &&
-         std::ranges::any_of(assessment.members, [](const model::MemberAssessment& member) {
-           return member.voter && member.state == model::State::kUnknown &&
-                  member.state.is_silent();
-         });
-}
-
-// Two members with a cut link cannot form a quorum, also if both work with the present leader.
-bool is_contradicted_by_cut(const Rule& rule, const model::Assessment& assessment) {
-  return model::is_cut(assessment.partition) &&
-         (rule.ended.needs == kLinksWork || rule.meaning.kind == HeadlineKind::kOneMoreFailure);
-}
-
-// The alert's cause is one cut link, and messages pass it again in both directions.
-bool is_cut_link_up(const model::Alert& alert, const model::PeerMatrix& peers) {
-  if (!alert.cause || alert.cause->culprit != model::culprits::kCut) return false;
-  std::vector<std::size_t> ends;
-  for (std::size_t i = 0; i < peers.names.size(); ++i) {
-    if (std::ranges::count(alert.cause->members, peers.names[i]) > 0) ends.push_back(i);
-  }
-  return ends.size() == 2 && peers.at(ends[0], ends[1]) == model::LinkState::kUp &&
-         peers.at(ends[1], ends[0]) == model::LinkState::kUp;
-}
-
-// The links of a member are not known to work while it is down, or has only just returned. But a
-// partition that was still found long after a member went down was between the others.
-std::string_view problem_of_links(const RuleInput& input, const model::Alert& alert) {
-  constexpr auto kLinksShow = 1min;
-  const auto& assessment = input.assessment;
-  const auto now = input.seen.at;
-  if (model::is_cut(assessment.partition)) return kLinksAreCut;
-  if (is_cut_link_up(alert, assessment.peers)) return {};
-  const auto last_found = now.steady - (now.wall - alert.cleared_at.value_or(now.wall));
-  const bool are_all_up = assessment.quorum.available >= assessment.quorum.voters;
-  const bool has_unknown_link =
-      std::ranges::count(assessment.peers.cells, model::LinkState::kUnknown) > 0;
-  for (const auto& member : assessment.members) {
-    if (!are_all_up && member.voter && !member.state.is_up() &&
-        last_found - member.since < kLinksShow)
-      return "not all of its members are up";
-    if (are_all_up && has_unknown_link && now.steady - member.state.since < kLinksShow)
-      return "some of its links have not been measured yet";
-  }
-  return {};
-}
-
-// After a restart of the monitor, it knows no member until one answers.
-bool knows_members(const RuleInput& input) {
-  return std::ranges::any_of(
-      input.seen.members, [](const model::MemberFacts& facts) { return !facts.entry.id.none(); });
-}
-
-bool any_member_answers(const model::Assessment& assessment) {
-  for (std::size_t i = 0; i < assessment.members.size(); ++i) {
-    if (problem_of_member(assessment, i).empty()) return true;
-  }
-  return false;
 }
 
 // "6 times within 17 minutes": the changes since the first one that the alert reported.
@@ -193,72 +83,45 @@ Ending ending_of(const model::Alert& alert) {
           .is_unobserved = alert.is_start_unobserved || alert.is_end_unobserved};
 }
 
-std::optional<Doubt> doubt_about_end(const RuleInput& input, const model::Alert& alert) {
-  const auto* const rule = find_rule(alert.rule);
-  const auto needs = rule == nullptr ? kNone : rule->ended.needs;
-  if (needs == kNone) return std::nullopt;
-  const auto& assessment = input.assessment;
-  const auto member = member_of(input, alert);
-  const auto unless = [](bool is_known) {
-    return is_known ? std::nullopt : std::optional(Doubt{});
+std::string hidden_text(const model::Alert& alert, Obstacle obstacle) {
+  const auto of_member = [&alert](std::string_view fault) {
+    return fmt::format("{} of {} now has a different problem: {}.", alert.subject, alert.cluster,
+                       fault);
   };
-  // Disarming needs a quorum. Without one, the members that respond may not know of the alarm.
-  if (rule->problem == ProblemKind::kCorruptAlarm && assessment.quorum.has_quorum == false)
-    return Doubt{};
-  if (needs == kAnyMemberAnswers || !knows_members(input))
-    return unless(any_member_answers(assessment));
-  if (needs == kMemberConnects)
-    return unless(member ? problem_of_member(assessment, *member).empty()
-                         : any_member_answers(assessment));
-  const auto doubt = [](const std::string& place, std::string_view trouble) {
-    return Doubt{fmt::format("{} now has a different problem: {}.", place, trouble)};
+  const auto of_cluster = [&alert](std::string_view fault) {
+    return fmt::format("The cluster {} now has a different problem: {}.", alert.cluster, fault);
   };
-  const bool concerns_member = needs == kMemberWorks || needs == kMemberHasLoad;
-  if (concerns_member && member) {
-    if (assessment.members[*member].state.contact == model::Contact::kUntried) return Doubt{};
-    if (needs == kMemberHasLoad && is_busy_for_a_moment(assessment, *member)) return Doubt{};
-    if (const auto trouble = problem_of_member(assessment, *member, needs); !trouble.empty())
-      return doubt(fmt::format("{} of {}", alert.subject, alert.cluster), trouble);
+  switch (obstacle) {
+    case Obstacle::kMemberSilent:
+      return of_member("it is not responding");
+    case Obstacle::kMemberCutOff:
+      return of_member("it cannot reach the leader");
+    case Obstacle::kNotReplaced:
+      return fmt::format("{} was removed from {}, and no new member has taken its place yet.",
+                         alert.subject, alert.cluster);
+    case Obstacle::kRestored:
+      return fmt::format("The cluster {} was restored, and is not monitored yet.", alert.cluster);
+    case Obstacle::kNoQuorum:
+      return of_cluster("it is not accepting writes");
+    case Obstacle::kTooFewMembers:
+      return of_cluster("too few of its members are up");
+    case Obstacle::kTwoLeaders:
+      return of_cluster("two members claim to be the leader");
+    case Obstacle::kWritesRefused:
+      return of_cluster("it refuses all writes");
+    case Obstacle::kReadsTimeOut:
+      return of_cluster("its reads are timing out");
+    case Obstacle::kLinksCut:
+      return of_cluster("members are cut off from each other");
+    case Obstacle::kLinksOfAbsentMember:
+      return of_cluster("not all of its members are up");
+    case Obstacle::kLinksUnmeasured:
+      return of_cluster("some of its links have not been measured yet");
+    case Obstacle::kNone:
+    case Obstacle::kUnobserved:
+      break;
   }
-  if (needs == kMemberWorks || (concerns_member && !member)) return std::nullopt;
-  if (assessment.quorum.voters == 0) return std::nullopt;
-  // etcd serves clients only once it has a leader, so the time from now on is no outage.
-  if (needs == kWritesWork && input.seen.membership.restored_as)
-    return Doubt{
-        fmt::format("The cluster {} was restored, and is not monitored yet.", alert.cluster)};
-  // Metrics prove the end of a load problem also where the monitor may not read keys.
-  if (!assessment.quorum.has_quorum && needs != kMemberHasLoad) return Doubt{};
-  auto trouble = problem_of_cluster(assessment, needs);
-  if (trouble.empty() && needs == kLinksWork) trouble = problem_of_links(input, alert);
-  if (trouble.empty() && is_contradicted_by_cut(*rule, assessment)) trouble = kLinksAreCut;
-  if (trouble.empty())
-    return unless(rule->meaning.kind != HeadlineKind::kOneMoreFailure ||
-                  !may_be_at_risk(assessment));
-  return doubt("The cluster " + alert.cluster, trouble);
-}
-
-bool refutes_end(const model::Assessment& assessment, const model::Alert& resolved) {
-  const auto* const rule = find_rule(resolved.rule);
-  const auto needs = rule == nullptr ? kNone : rule->ended.needs;
-  if (needs == kNone || needs == kAnyMemberAnswers || needs == kMemberConnects) return false;
-  if (needs == kMemberWorks || needs == kMemberHasLoad) {
-    const auto id = resolved.labels->find("member_id");
-    const auto& members = assessment.members;
-    const auto member = std::ranges::find_if(members, [&](const model::MemberAssessment& each) {
-      return id != resolved.labels->end() && id->second == to_hex(each.id);
-    });
-    if (member == members.end()) return false;
-    const auto index = static_cast<std::size_t>(member - members.begin());
-    if (member->state.contact != model::Contact::kUntried &&
-        !problem_of_member(assessment, index, needs).empty())
-      return true;
-    if (needs == kMemberWorks) return false;
-    if (assessment.at.steady - member->since < kFirstMeasurement) return true;
-  }
-  if (assessment.quorum.voters == 0) return false;
-  return assessment.outage_since || assessment.service.reads == false ||
-         !problem_of_cluster(assessment, needs).empty() ||
-         is_contradicted_by_cut(*rule, assessment);
+  return alert.summary;
 }
 
 std::string ended_text(const RuleInput& input, const model::Alert& alert, const Ending& ending) {
@@ -306,6 +169,12 @@ std::string left_text(std::string_view rule, std::string_view subject, std::stri
                       const Ending& ending) {
   return fmt::format("{} is no longer a member of {}.{}", member_in(subject), cluster,
                      duration_of_loss(rule, ending));
+}
+
+std::string tolerance_text(int failures_tolerated) {
+  if (failures_tolerated == 0) return "The cluster now has no redundancy.";
+  return fmt::format("The cluster now tolerates the loss of {} member{}.", failures_tolerated,
+                     failures_tolerated == 1 ? "" : "s");
 }
 
 std::string ended_user_text(const model::Alert& alert, const Ending& ending, bool has_summary) {

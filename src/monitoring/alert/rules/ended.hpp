@@ -1,10 +1,10 @@
 // alert/rules/ended.hpp: what a resolved alert says: in the past tense, and how long it lasted.
 #pragma once
 
-#include <optional>
 #include <string>
 #include <string_view>
 
+#include "alert/end_evidence.hpp"
 #include "alert/rule_input.hpp"
 #include "model/alert.hpp"
 
@@ -19,18 +19,9 @@ struct Ending {
 /// From the beginning of the alert's problem until its end. Precondition: it has `cleared_at`.
 Ending ending_of(const model::Alert& alert);
 
-/// A rule also stops finding a problem because something worse hides it, or because no member
-/// answers: there are no slow requests without a quorum. The alert continues until that is over.
-struct Doubt {
-  /// Replaces the text of the alert: "infra3 of prod has another problem now: it does not answer."
-  /// Empty: its own text is not known to be wrong.
-  std::string text;
-};
-/// nullopt: the problem of the alert is over if its rule does not find it.
-std::optional<Doubt> doubt_about_end(const RuleInput& input, const model::Alert& alert);
-/// Whether the text of a resolved alert is known to be untrue now, by the same conditions. Its
-/// notification may be sent minutes after the alert has resolved.
-bool refutes_end(const model::Assessment& assessment, const model::Alert& resolved);
+/// Replaces the text of an alert whose problem is hidden: "infra3 of prod now has a different
+/// problem: it is not responding." Precondition: the obstacle is one that the monitor has observed.
+std::string hidden_text(const model::Alert& alert, Obstacle obstacle);
 
 /// Of a built-in rule: "infra3 of prod is responding again. It was down for 3 min 40 s."
 std::string ended_text(const RuleInput& input, const model::Alert& alert, const Ending& ending);
@@ -38,6 +29,8 @@ std::string ended_text(const RuleInput& input, const model::Alert& alert, const 
 /// if the member was lost: nobody can tell when its other problems ended once it has stopped.
 std::string left_text(std::string_view rule, std::string_view subject, std::string_view cluster,
                       const Ending& ending);
+/// Follows that text in a message: "The cluster now tolerates the loss of 1 member."
+std::string tolerance_text(int failures_tolerated);
 /// Of a user's rule: "Resolved after 3 min 40 s: " and the rule's own summary. Without one, the
 /// summary is the value that is over: "MemberGone no longer fires for s3 of shop. It did for 35 s."
 std::string ended_user_text(const model::Alert& alert, const Ending& ending, bool has_summary);

@@ -436,8 +436,9 @@ TEST(Texts, AProblemThatSomethingWorseHidesIsNotOver) {
     const std::string_view rule = row.rule;
     const bool of_cluster = rule == "QuorumAtRisk" || rule == "Partition";
     const auto alert = alert_of(row.rule, of_cluster ? "" : "infra3", of_cluster ? "" : "3");
-    const auto doubt = doubt_about_end(scene.input(), alert);
-    EXPECT_EQ(doubt ? doubt->text : kOver, row.says) << row.name;
+    const auto obstacle = obstacle_in(scene, alert);
+    const bool is_hidden = obstacle > Obstacle::kUnobserved;
+    EXPECT_EQ(is_hidden ? hidden_text(alert, obstacle) : kOver, row.says) << row.name;
   }
 }
 
@@ -446,11 +447,10 @@ TEST(Texts, ACertificateIsReplacedWhenItsMemberAnswers) {
   const auto of_member = alert_of("CertificateExpired", "infra3 client url", "3");
   const auto own = alert_of("CertificateExpired", "our client certificate", "");
   lose_member(scene, 1);
-  ASSERT_TRUE(doubt_about_end(scene.input(), of_member));
-  EXPECT_EQ(doubt_about_end(scene.input(), of_member)->text, "") << "it has still expired";
-  EXPECT_FALSE(doubt_about_end(scene.input(), own));
+  EXPECT_EQ(obstacle_in(scene, of_member), Obstacle::kUnobserved) << "it has still expired";
+  EXPECT_EQ(obstacle_in(scene, own), Obstacle::kNone);
   lose_member(scene, 3);
-  EXPECT_TRUE(doubt_about_end(scene.input(), own));
+  EXPECT_EQ(obstacle_in(scene, own), Obstacle::kUnobserved);
 }
 
 // As after a restart of the monitor while all members are down.
@@ -458,9 +458,7 @@ TEST(Texts, NothingEndsWhileNoMemberIsKnown) {
   const Scene scene;
   for (const auto* rule : {"QuorumLost", "MemberUnreachable", "AlarmNospace", "HighLatency",
                            "CertificateExpired", "NotAuthorised"}) {
-    const auto doubt = doubt_about_end(scene.input(), alert_of(rule, "infra1", "1"));
-    ASSERT_TRUE(doubt) << rule;
-    EXPECT_EQ(doubt->text, "") << "the text of " << rule << " is not known to be wrong";
+    EXPECT_EQ(obstacle_in(scene, alert_of(rule, "infra1", "1")), Obstacle::kUnobserved) << rule;
   }
 }
 

@@ -48,9 +48,9 @@ TEST(UnknownMembers, DoNotEndARiskThatWasProven) {
   auto scene = with_unknown_voters(3, 1, model::Contact::kLost);
   model::Alert alert;
   alert.rule = "QuorumAtRisk";
-  EXPECT_TRUE(doubt_about_end(scene.input(), alert));
+  EXPECT_NE(obstacle_in(scene, alert), Obstacle::kNone);
   scene = Scene::of(3);
-  EXPECT_FALSE(doubt_about_end(scene.input(), alert));
+  EXPECT_EQ(obstacle_in(scene, alert), Obstacle::kNone);
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "alert/end_evidence.hpp"
 #include "alert/engine.hpp"
 #include "alert/testing/concluded.hpp"
 #include "model/service.hpp"
@@ -119,5 +120,12 @@ struct Scene {
     return std::nullopt;
   }
 };
+
+/// What keeps the alert from resolving if its rule no longer finds it.
+inline Obstacle obstacle_in(const Scene& scene, model::Alert alert) {
+  alert.evidence = model::Evidence::kEnding;
+  const auto input = scene.input();
+  return end_evidence(alert, {input.seen, input.members, input.assessment}).obstacle;
+}
 
 }  // namespace etcdmon::alert
