@@ -111,10 +111,10 @@ const FaultCase kFaultCases[] = {
     {"DatabaseFullWhileAMemberIsDown",
      {{600s, kStop, 3}, {600s, kFill, 100}},
      {"CRITICAL: the database of shop is full, so etcd refuses all writes.",
-      "Warning: s3 of shop is down.",
+      "Warning: s3 of shop is down. Also firing: The database of shop is full, so etcd refuses all "
+      "writes.",
       "Resolved: s3 of shop is responding again. It was down for 10 min. Not resolved: The "
-      "database of "
-      "shop is full, so etcd refuses all writes.",
+      "database of shop is full, so etcd refuses all writes.",
       "Resolved: the cluster shop accepts writes again. It refused them for 10 min."}},
     {"DatabaseFullWhileAMemberHangs",
      {{600s, kHang, 2}, {780s, kFill, 100}},
@@ -127,7 +127,8 @@ const FaultCase kFaultCases[] = {
     {"DatabaseFullAndQuorumLost",
      {{600s, kFill, 100}, {600s, kHang, 3}, {840s, kHang, 1}},
      {"CRITICAL: the database of shop is full, so etcd refuses all writes.",
-      "Warning: s3 of shop is hanging: it is running, but not responding.",
+      "Warning: s3 of shop is hanging: it is running, but not responding. Also firing: The "
+      "database of shop is full, so etcd refuses all writes.",
       "CRITICAL: the cluster shop is down: only 1 of its 3 members is up, and 2 are needed.",
       "Resolved: the cluster shop is available again. It was down for 10 min.",
       "Resolved: the cluster shop accepts writes again. It refused them for 14 min."}},
@@ -149,7 +150,8 @@ const FaultCase kFaultCases[] = {
       "Resolved: s1 of shop is responding again. It was down for 5 min 40 s.",
       "Warning: s3 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s3 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
-      "Warning: s2 of shop is down. The cluster still works, but stops if one more member fails.",
+      "Warning: s2 of shop is down. The cluster still works, but stops if one more member fails. "
+      "Also firing: The disk of s3 of shop is slow: p99 commit latency is 0.94 s (limit 0.25 s).",
       "Resolved: the disk of s3 of shop is fast again. It was slow for 40 min. Not resolved: s2 of "
       "shop is down.",
       "Resolved: s2 of shop is responding again. It was down for 40 min."}},
@@ -170,7 +172,8 @@ const FaultCase kFaultCases[] = {
     {"MemberStopsWhileAnotherIsReplaced",
      {{0s, kStop, 3}, {1200s, kReplace, 3}, {1200s, kStop, 2}},
      {"Warning: s3 of shop is down. The cluster still works, but stops if one more member fails.",
-      "Resolved: s3 is no longer a member of shop. This problem lasted 20 min.",
+      "Resolved: s3 is no longer a member of shop. This problem lasted 20 min. The cluster now has "
+      "no redundancy.",
       "Warning: s2 of shop is down. The cluster still works, but stops if one more member fails.",
       "Resolved: s2 of shop is responding again. It was down for 10 min."}},
     {"MemberStopsAfterItsDiskWasRepaired",
@@ -194,7 +197,8 @@ const FaultCase kFaultCases[] = {
     {"QuorumLostWithAFullDatabase",
      {{2400s, kFill, 100}, {2400s, kStop, 2}, {3600s, kHang, 3}, {3600s, kFreeSpace, 0}},
      {"CRITICAL: the database of shop is full, so etcd refuses all writes.",
-      "Warning: s2 of shop is down.",
+      "Warning: s2 of shop is down. Also firing: The database of shop is full, so etcd refuses all "
+      "writes.",
       "CRITICAL: the cluster shop is down: only 1 of its 3 members is up, and 2 are needed.",
       "Resolved: the cluster shop is available again. It was down for 10 min.",
       "Resolved: the cluster shop accepts writes again. It refused them for 30 min."}},
@@ -205,11 +209,10 @@ const FaultCase kFaultCases[] = {
       {540s, kStart, 1},
       {1125s, kHang, 1}},
      {"CRITICAL: the database of shop is full, so etcd refuses all writes.",
-      "Warning: s1 of shop is hanging: it is running, but not responding.",
+      "Warning: s1 of shop is hanging: it is running, but not responding. Also firing: The "
+      "database of shop is full, so etcd refuses all writes.",
       "Resolved: s1 of shop is responding again. It was unresponsive for 10 min. Not resolved: The "
-      "database of "
-      "shop "
-      "is full, so etcd refuses all writes.",
+      "database of shop is full, so etcd refuses all writes.",
       "Resolved: the cluster shop accepts writes again. It refused them for 29 min."}},
     {"MemberHangsWhenTheDatabaseHasSpace",
      {{1800s, kFill, 100}, {2400s, kHang, 1}, {2400s, kFreeSpace, 0}},
@@ -230,6 +233,7 @@ const FaultCase kFaultCases[] = {
       "CRITICAL: the cluster shop is down: only 1 of its 3 members is up, and 2 are needed.",
       "Resolved: the cluster shop is available again. It was down for 1 min 1 s. Not resolved: s2 "
       "of shop is down.",
+      "Warning: s1 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s1 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: s2 of shop is responding again. It was down for 1 h 4 min. Not resolved: The disk "
       "of s1 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
@@ -280,12 +284,14 @@ const FaultCase kFaultCases[] = {
      {"Warning: s1 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s1 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Warning: s2 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
-      "Warning: s1 of shop is down. The cluster still works, but stops if one more member fails.",
+      "Warning: s1 of shop is down. The cluster still works, but stops if one more member fails. "
+      "Also firing: s2 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: s1 is no longer a member of shop. Not resolved: The disk of s2 of shop is slow: "
       "p99 fsync latency is 1.9 s (limit 1 s).",
-      "Resolved: s1 is no longer a member of shop. This problem lasted 10 min. Not resolved: The "
-      "disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
+      "Resolved: s1 is no longer a member of shop. This problem lasted 10 min. The cluster now "
+      "tolerates the loss of 1 member. Not resolved: The disk of s2 of shop is slow: p99 fsync "
+      "latency is 1.9 s (limit 1 s).",
       "Resolved: the disk of s2 of shop is fast again. It was slow for 20 min."}},
     {"SlowMemberRestartsDuringASilence",
      {{0s, kSlowDisk, 1}, {1200s, kSilence, 59}, {1800s, kStop, 1}, {1800s, kStart, 1}},
@@ -347,14 +353,14 @@ const FaultCase kFaultCases[] = {
     {"RequestsSucceedWhileAMemberIsDown",
      {{0s, kFailRequests, 51}, {1800s, kStop, 1}, {3000s, kSlowDisk, 2}, {3000s, kFailRequests, 0}},
      {"CRITICAL: 51 % of the requests to s1 of shop are failing.",
-      "Warning: s1 of shop is down. The cluster still works, but stops if one more member fails.",
+      "Warning: s1 of shop is down. The cluster still works, but stops if one more member fails. "
+      "Also firing: 51 % of the requests to s2 of shop are failing.",
       "Now firing: s2 of shop is slow: median read latency is 0.18 s (limit 0.1 s). Resolved: "
       "Requests to s2 of shop are succeeding again. The error rate was high for 50 min. Not "
       "resolved: s1 of shop is down.",
       "CRITICAL: the disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: s1 of shop is responding again. It was down for 30 min. Not resolved: The disk of "
-      "s2 of "
-      "shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
+      "s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: the disk of s2 of shop is fast again. It was slow for 9 min 50 s."}},
     {"MemberRestartsRepeatedly",
      {{600s, kStop, 3},
@@ -401,6 +407,7 @@ const FaultCase kFaultCases[] = {
       "changed since the last notification.",
       "Resolved: the disk of s1 of shop is fast again. It was slow for 23 min. Not resolved: s3 of "
       "shop is down.",
+      "Warning: s2 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: s3 of shop is responding again. It was down for 20 min. Not resolved: The disk of "
       "s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
@@ -420,8 +427,7 @@ const FaultCase kFaultCases[] = {
      {{0s, kSlowDisk, 1}, {81s, kRepairDisk, 1}, {194s, kSlowDisk, 1}, {223s, kRestart, 0}},
      {"Warning: s1 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
       "Resolved: s1 of shop is fast again. It was slow for 1 min 50 s.",
-      "Warning: the leader s1 of shop is sending heartbeats late (12 per minute), so the members "
-      "may elect a new leader.",
+      "Warning: s1 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s1 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: the disk of s1 of shop is fast again. It was slow for 14 min."}},
     {"AnotherMemberMeasuresTheDatabase",
@@ -432,16 +438,15 @@ const FaultCase kFaultCases[] = {
       {2880s, kStart, 1}},
      {"Warning: s3 of shop is down. The cluster still works, but stops if one more member fails.",
       "CRITICAL: the cluster shop is down: only 1 of its 3 members is up, and 2 are needed.",
-      "CRITICAL: the database of shop is 89 % full: 1.9 GB of 2.1 GB.",
+      "CRITICAL: the database of shop is 89 % full: 1.9 GB of 2.1 GB. Also firing: The cluster "
+      "shop is down: only 1 of its 3 members is up, and 2 are needed.",
       "CRITICAL: s2 of shop is hanging: it is running, but not responding.",
       "Resolved: s1 of shop is responding again. It was down for 18 min. Not resolved: The cluster "
-      "shop "
-      "is down: only 1 of its 3 members is up, and 2 are needed. Not resolved: s2 of shop is "
+      "shop is down: only 1 of its 3 members is up, and 2 are needed. Not resolved: s2 of shop is "
       "hanging: it is running, but not responding. 1 more problem is open.",
       "Resolved: the cluster shop is available again. It was down for 28 min.",
       "Resolved: the database of shop has space again: 301 MB of 2.1 GB. It was low on space for "
-      "28 "
-      "min."}},
+      "28 min."}},
     {"MemberStillHangsWhenQuorumReturns",
      {{1800s, kStop, 2}, {1800s, kHang, 1}, {2091s, kStart, 2}},
      {"CRITICAL: the cluster shop is down: only 1 of its 3 members is up, and 2 are needed.",
@@ -471,8 +476,10 @@ const FaultCase kFaultCases[] = {
      {{0s, kHang, 1}, {1200s, kSlowDisk, 3}, {1800s, kRepairDisk, 3}, {1920s, kStart, 1}},
      {"Warning: s1 of shop is hanging: it is running, but not responding. The cluster still works, "
       "but stops if one more member fails.",
-      "Warning: s3 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
-      "CRITICAL: the disk of s3 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
+      "Warning: s3 of shop is slow: median read latency is 0.18 s (limit 0.1 s). Also firing: s1 "
+      "of shop is hanging: it is running, but not responding.",
+      "CRITICAL: the disk of s3 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s). Also "
+      "firing: s1 of shop is hanging: it is running, but not responding.",
       "Resolved: s1 of shop is responding again. It was unresponsive for 32 min.",
       "Resolved: the disk of s3 of shop is fast again. It was slow for 9 min 50 s."}},
     {"MemberStopsAgainDuringLeaderChanges",
@@ -512,17 +519,18 @@ const FaultCase kFaultCases[] = {
       {3180s, kReplace, 3}},
      {"CRITICAL: the TLS certificate of s1 of shop expires in 1 h.",
       "Warning: s3 of shop is down. The cluster still works, but stops if one more member fails.",
-      "Resolved: the TLS certificate of s1 of shop was replaced. The warning lasted 1 min. "
-      "Not resolved: s3 of shop is down.",
+      "Resolved: the TLS certificate of s1 of shop was replaced. The warning lasted 1 min. Not "
+      "resolved: s3 of shop is down.",
       "CRITICAL: the TLS certificate of s3 of shop expires within an hour.",
-      "Resolved: s3 is no longer a member of shop. This problem lasted 13 min.",
       "CRITICAL: the TLS certificate of s4 of shop expires within an hour.",
+      "Resolved: s3 is no longer a member of shop. This problem lasted 13 min. The cluster now "
+      "tolerates the loss of 1 member.",
       "Resolved: s3 is no longer a member of shop. Not resolved: The TLS certificate of s1 of shop "
       "expires within an hour. Not resolved: The TLS certificate of s2 of shop expires within an "
       "hour. 1 more problem is open.",
       "CRITICAL: the TLS certificate of s1 of shop has expired, so connections fail.",
-      "Resolved: the TLS certificate of s1 of shop was replaced. It had been expired for 8 "
-      "min 20 s."}},
+      "Resolved: the TLS certificate of s1 of shop was replaced. It had been expired for 8 min 20 "
+      "s."}},
     {"ThirdMemberStopsDuringAnOutage",
      {{1200s, kStop, 3},
       {1800s, kHang, 1},

@@ -340,6 +340,10 @@ constexpr auto kMemberClaims = std::to_array<Claim>({
     {"It kept failing for {2 min}", &flapped_for},
     {"{s3} of {shop} has caught up with the leader", kServes},
     {"Reads through {s3} of {shop} work again", kServes},
+    {"The cluster now has no redundancy", kNeedsAll},
+    {"The cluster now tolerates the loss of 1 member", &no<&lacks_member>},
+    Claim{"{s3} was removed from {shop}, and no new member has taken its place yet", &has_left}
+        .recalling(&was_member),
     Claim{"{s3} is no longer a member of {shop}", &has_left}.recalling(&was_member),
     {"{s3} of {shop} now has a different problem: it is not responding", kIsDown},
     {"The cluster {shop} now has a different problem: it [is not accepting|refuses all] writes",

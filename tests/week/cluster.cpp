@@ -148,16 +148,25 @@ void Cluster::start(const std::string& member) {
   settle_leader(member);
 }
 
-void Cluster::replace(const std::string& member, const std::string& by) {
+void Cluster::remove(const std::string& member) {
   note_change();
   hosts_.erase(member);
   sim_.remove(member);
-  sim_.add(by, false, false);
-  sim_[by].version = "3.5.30";
-  hosts_[by].file_size = hosts_.begin()->second.file_size;
-  hosts_[by].requests = hosts_.begin()->second.requests;
   std::erase_if(cuts_,
                 [&](const auto& link) { return link.first == member || link.second == member; });
+}
+
+void Cluster::add(const std::string& member) {
+  note_change();
+  sim_.add(member, false, false);
+  sim_[member].version = "3.5.30";
+  hosts_[member].file_size = hosts_.begin()->second.file_size;
+  hosts_[member].requests = hosts_.begin()->second.requests;
+}
+
+void Cluster::replace(const std::string& member, const std::string& by) {
+  remove(member);
+  add(by);
 }
 
 void Cluster::cut(const std::string& one, const std::string& other) {

@@ -62,7 +62,10 @@ class Cluster {
   /// SIGSTOP: connections stay open, nothing answers.
   void hang(const std::string& member);
   void elect(const std::string& leader);
-  /// An operator removes the member and adds another one, which starts later by start().
+  void remove(const std::string& member);
+  /// It starts later, by start().
+  void add(const std::string& member);
+  /// Both at once.
   void replace(const std::string& member, const std::string& by);
   /// Every write takes about two seconds.
   void slow_disk(const std::string& member);

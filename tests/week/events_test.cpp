@@ -29,7 +29,8 @@ const EventCase kCases[] = {
      &lose_a_member,
      {"Warning: u3 of users is down. The cluster still works, but stops if one more member fails.",
       "CRITICAL: u3 of users is down. The cluster still works, but stops if one more member fails.",
-      "Resolved: u3 is no longer a member of users. This problem lasted 1 h 2 min."},
+      "Resolved: u3 is no longer a member of users. This problem lasted 1 h 2 min. The cluster now "
+      "tolerates the loss of 1 member."},
      2},
     {"SlowDisk",
      &write_to_a_slow_disk,

@@ -37,6 +37,26 @@ class Generator {
     return std::move(steps_);
   }
 
+  Steps make_relapsing() {
+    steps_ = make();
+    std::chrono::seconds at(between(400, 4'000));
+    const int away = between(1, 3);
+    const bool is_full = between(0, 3) == 0;
+    add(at - std::chrono::seconds(between(0, 400)), Action::kStop, away);
+    for (int left = between(2, 3); left > 0; --left) {
+      const int other = (away + between(0, 1)) % 3 + 1;
+      const std::chrono::seconds lasts(between(10, 120));
+      is_full ? add(at, Action::kFill, 100) : add(at, Action::kStop, other);
+      if (between(0, 1) == 0) add(at + lasts - 2s, Action::kAcknowledge);
+      at += lasts;
+      is_full ? add(at, Action::kFreeSpace) : add(at, Action::kStart, other);
+      at += std::chrono::seconds(between(5, 70));
+    }
+    add(at + duration(), Action::kStart, away);
+    std::ranges::stable_sort(steps_, {}, &Step::at);
+    return std::move(steps_);
+  }
+
  private:
   // std::uniform_int_distribution differs between libraries.
   int between(int low, int high) {
@@ -146,6 +166,10 @@ Steps random_steps(unsigned seed) {
 
 Steps disturbed_steps(unsigned seed) {
   return Generator(seed).make_disturbed();
+}
+
+Steps relapsing_steps(unsigned seed) {
+  return Generator(seed).make_relapsing();
 }
 
 Steps shrink(Steps steps, const std::function<bool(const Steps&)>& fails) {

@@ -13,6 +13,10 @@ Steps random_steps(unsigned seed);
 /// restarts, loses its state, and gets other destinations.
 Steps disturbed_steps(unsigned seed);
 
+/// The same faults, and an outage that returns once or twice before its end can be sent. Operators
+/// may have acknowledged it, and a member may have been down before.
+Steps relapsing_steps(unsigned seed);
+
 /// Leaves out steps, and makes pauses shorter, while `fails` is true.
 Steps shrink(Steps steps, const std::function<bool(const Steps&)>& fails);
 

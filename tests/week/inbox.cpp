@@ -76,6 +76,15 @@ std::vector<std::string> Inbox::timeline(std::string_view channel) const {
   return lines;
 }
 
+std::vector<const Notification*> Inbox::notifications(std::string_view channel) const {
+  std::vector<const Notification*> found;
+  for (const auto& message : messages_) {
+    if (message.notification.channel == channel && !is_digest(message.notification))
+      found.push_back(&message.notification);
+  }
+  return found;
+}
+
 std::vector<std::string> Inbox::digests(std::string_view channel) const {
   std::vector<std::string> lines;
   for (const auto& message : messages_) {

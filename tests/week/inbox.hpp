@@ -22,6 +22,8 @@ class Inbox {
   std::vector<std::string> shown_on(std::string_view channel) const;
   /// The same with their times.
   std::vector<std::string> timeline(std::string_view channel) const;
+  /// The same with all their fields.
+  std::vector<const model::Notification*> notifications(std::string_view channel) const;
   /// The daily summaries: "Tue 09:00:00 Daily summary: …".
   std::vector<std::string> digests(std::string_view channel) const;
   Services& services() { return services_; }

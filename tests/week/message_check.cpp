@@ -144,6 +144,11 @@ bool MessageCheck::has_reason(const model::Notification& message, const Paragrap
                               const Reader& reader) const {
   const auto believed = believed_level(reader.open, paragraph.cluster);
   if (paragraph.is_end || paragraph.level() > believed) return true;
+  // It corrects the last word.
+  if (const auto last = reader.last_impact.find(paragraph.cluster);
+      last != reader.last_impact.end() && message.impact > last->second &&
+      message.channel != "pagerduty")
+    return true;
   if (paragraph.reports_wrong_data() && !believes_wrong_data(reader.open, paragraph.cluster))
     return true;
   const auto known = reader.open.find(paragraph.incident);
@@ -285,6 +290,7 @@ void MessageCheck::receive(const model::Notification& message, WallTime at) {
   if (message.channel == "pagerduty") reader.follow_moves(message);
   for (const auto& paragraph : paragraphs) {
     reader.last_message[paragraph.cluster] = message.created_at;
+    reader.last_impact[paragraph.cluster] = message.impact;
     if (paragraph.is_end) {
       reader.end(paragraph);
     } else {

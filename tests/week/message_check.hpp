@@ -80,6 +80,7 @@ class MessageCheck {
     std::map<std::string, OpenIncident> open;             ///< by key
     std::map<std::string, std::vector<Belief>> clusters;  ///< oldest first
     std::map<std::string, WallTime> last_message;         ///< by cluster
+    std::map<std::string, model::Impact> last_impact;     ///< of that message
   };
   struct Mute {
     std::string channel;

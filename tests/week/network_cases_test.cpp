@@ -55,13 +55,15 @@ const FaultCase kNetworkCases[] = {
     {"LinkIsCutWhileTheDatabaseIsFull",
      {{600s, kFill, 100}, {1200s, kCutLink, 1}},
      {"CRITICAL: the database of shop is full, so etcd refuses all writes.",
-      "Warning: Network fault in shop: s1 and s2 cannot reach each other.",
+      "Warning: Network fault in shop: s1 and s2 cannot reach each other. Also firing: The "
+      "database of shop is full, so etcd refuses all writes.",
       "Resolved: the members of shop can reach each other again. The partition lasted 10 min.",
       "Resolved: the cluster shop accepts writes again. It refused them for 20 min."}},
     {"LinkIsCutDuringACorruptAlarm",
      {{600s, kCorrupt, 3}, {660s, kRaiseCorrupt, 0}, {1200s, kCutLink, 1}},
      {"CRITICAL: the members of shop have different data, so etcd refuses all writes.",
-      "Warning: Network fault in shop: s1 and s2 cannot reach each other.",
+      "Warning: Network fault in shop: s1 and s2 cannot reach each other. Also firing: The members "
+      "of shop have different data, so etcd refuses all writes.",
       "Resolved: the members of shop can reach each other again. The partition lasted 10 min. Not "
       "resolved: The cluster shop refuses all writes until its CORRUPT alarm is disarmed.",
       "Resolved: the CORRUPT alarm on shop has been cleared. It lasted 20 min."}},
@@ -88,7 +90,8 @@ const FaultCase kNetworkCases[] = {
      {"Warning: Network fault in shop: s2 is cut off from s1 and s3. The cluster still works, but "
       "requests through s2 fail.",
       "CRITICAL: 100 % of the requests to s2 of shop are failing.",
-      "CRITICAL: the disk of s1 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
+      "CRITICAL: the disk of s1 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s). Also "
+      "firing: Network fault in shop: s2 is cut off from s1 and s3.",
       "Resolved: the members of shop can reach each other again. The partition lasted 44 min. Not "
       "resolved: The disk of s1 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: the disk of s1 of shop is fast again. It was slow for 23 min."}},

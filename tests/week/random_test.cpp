@@ -14,6 +14,7 @@
 
 #include "week/generator.hpp"
 #include "week/known_failures.hpp"
+#include "week/last_word.hpp"
 #include "week/page_check.hpp"
 
 namespace etcdmon::week {
@@ -36,6 +37,8 @@ struct Played {
     play(steps, week);
     mistakes = week.mistakes();
     for (auto& mistake : page_mistakes(week)) mistakes.push_back(std::move(mistake));
+    for (const auto* const channel : {"slack", "pagerduty"})
+      std::ranges::move(untrue_last_words(week, channel), std::back_inserter(mistakes));
     unknown = shows_known() ? mistakes : without_known_failures(mistakes, steps);
   }
   bool has(const std::string& kind) const {
@@ -280,6 +283,24 @@ TEST(RandomFaults, CauseTrueMessages) {
     ADD_FAILURE() << fmt::format("{}, with the seeds {}. The smallest, from seed {}:\n", kind,
                                  fmt::join(example.seeds, ", "), example.seed)
                   << describe(steps, Played(steps), kind);
+  }
+}
+
+// The texts of such sequences are not checked: members that are stopped so often seem to crash.
+TEST(RandomRelapses, KeepTheLastWordTrue) {
+  const auto count = from_environment("ETCDMON_SEQUENCES", 1'500) / 4;
+  const auto first = from_environment("ETCDMON_FIRST_SEED", 1);
+  std::set<std::string> shown;
+  for (unsigned seed = first; seed - first < count; ++seed) {
+    auto steps = relapsing_steps(seed);
+    for (const auto& mistake : Played(steps).mistakes) {
+      const auto& kind = mistake.kind;
+      if (!kind.starts_with("the last word") && !kind.starts_with("no page rings")) continue;
+      if (shown.insert(kind).second && from_environment("ETCDMON_SHRINK", 1) != 0)
+        steps = shrink(steps, [&](const Steps& fewer) { return Played(fewer).has(kind); });
+      ADD_FAILURE() << fmt::format("seed {}:\n", seed) << describe(steps, Played(steps), kind);
+      break;
+    }
   }
 }
 

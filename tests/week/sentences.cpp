@@ -136,7 +136,7 @@ bool match(const std::string& text, Statement& statement) {
 Statement parse_sentence(const std::string& text) {
   static const RE2 kStill("^(?:Not resolved|Still firing): |\\bstill ");
   Statement statement{.text = text};
-  static const RE2 kNew("^Now firing: ");
+  static const RE2 kNew("^(?:Now|Also) firing: ");
   auto plain = text;
   RE2::Replace(&plain, kNew, "");
   const auto whole = plain;
@@ -157,7 +157,7 @@ void add_sentences(std::string_view text, std::vector<Statement>& out) {
 }
 
 bool is_of_other_incident(const Statement& statement, const notify::NotifiedIncident& incident) {
-  static const RE2 kRemains("(?:Not resolved|Now firing|Still firing): (.*)");
+  static const RE2 kRemains("(?:Not resolved|(?:Now|Still|Also) firing): (.*)");
   std::string problem;
   return RE2::FullMatch(statement.text, kRemains, &problem) &&
          std::ranges::none_of(incident.alerts, [&](const model::NotifiedAlert* alert) {

@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "week/events.hpp"
+#include "week/last_word.hpp"
 
 namespace etcdmon::week {
 namespace {
@@ -32,6 +33,8 @@ TEST(Week, HasFewMessagesAndOnePageForEachNewOrWorseProblem) {
   for (const auto* channel : {"slack", "email", "pagerduty"})
     EXPECT_LE(inbox.shown_on(channel).size(), 23U) << channel << "\n" << inbox.summary();
   EXPECT_THAT(week.mistakes(), IsEmpty());
+  for (const auto* channel : {"slack", "email", "pagerduty"})
+    EXPECT_THAT(untrue_last_words(week, channel), IsEmpty());
   EXPECT_THAT(inbox.duplicates(), IsEmpty());
   EXPECT_EQ(inbox.pages().size(), 12U) << inbox.summary();
   const auto& incidents = inbox.services().incidents();

@@ -50,7 +50,8 @@ bool covers(const Acknowledgement& acknowledgement, IncidentAlert named, Inciden
   if (named.record == other.record) return true;
   // Whoever has acknowledged a full database does not know that the quorum was lost afterwards.
   const bool is_later_outage =
-      kinds::kOutages.has(other.record->key.family) && exceeds(alert, acknowledgement);
+      kinds::kOutages.has(other.record->key.family) &&
+      (exceeds(alert, acknowledgement) || other.record->returned_at > acknowledgement.at);
   return !is_later_outage && named.report->phase != Phase::kHidden;
 }
 
@@ -100,6 +101,13 @@ void AcknowledgementSet::pass_on(const ProblemRecord& record, const Report& ende
       continue;
     acknowledgement->alert_id = other.alert->id;
     put(*acknowledgement);
+  }
+}
+
+void AcknowledgementSet::remove_outdated(const ProblemRecord& record) {
+  for (const auto& report : record.reports) {
+    const auto own = all_.find(report.alert->id);
+    if (own != all_.end() && record.returned_at > own->second.at) remove(report.alert->id);
   }
 }
 

@@ -42,6 +42,8 @@ class AcknowledgementSet {
   /// Operators acknowledge a problem, whichever of its alerts they name. So when `ended` resolves,
   /// its acknowledgement passes to the others.
   void pass_on(const ProblemRecord& record, const Report& ended, WallTime now);
+  /// An acknowledgement belongs to the outage that it was given for, and ends if that returns.
+  void remove_outdated(const ProblemRecord& record);
   /// nullopt: the alert has none.
   std::optional<Acknowledgement> remove(const std::string& alert_id);
   Changes take_changes() { return std::exchange(changes_, {}); }

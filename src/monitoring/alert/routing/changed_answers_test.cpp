@@ -65,16 +65,28 @@ TEST(ChangedAnswer, IsOneMessageForAllMembers) {
 }
 
 TEST(ChangedAnswer, DoesNotWaitForTheDedupWindow) {
-  for (const auto& [cause, is_sent] : {std::pair("disk", false), {"cpu", true}}) {
+  for (const auto& [cause, is_sent] : {std::pair("keys /a/", false), {"keys /b/", true}}) {
     RouterScene scene;
-    scene.fire("HighLatency");
-    set_basis(scene, "HighLatency", {"disk"});
+    scene.fire("QuotaSteps");
+    set_basis(scene, "QuotaSteps", {"keys /a/"});
     (void)scene.run(1min);
-    scene.resolve("HighLatency");
+    scene.resolve("QuotaSteps");
     (void)scene.run(1min);
-    scene.fire("HighLatency");
-    set_basis(scene, "HighLatency", {cause});
+    scene.fire("QuotaSteps");
+    set_basis(scene, "QuotaSteps", {cause});
     EXPECT_EQ(!scene.run(1min).empty(), is_sent) << cause;
+  }
+}
+
+TEST(DedupWindow, DoesNotDelayWhatApplicationsNotice) {
+  for (const auto& [rule, is_sent] : {std::pair("HighLatency", true), {"QuotaSteps", false}}) {
+    RouterScene scene;
+    scene.fire(rule);
+    (void)scene.run(1min);
+    scene.resolve(rule);
+    (void)scene.run(1min);
+    scene.fire(rule);
+    EXPECT_EQ(!scene.run(30s).empty(), is_sent) << rule;
   }
 }
 

@@ -66,6 +66,7 @@ class Comparison {
       found_.ended_threads.emplace(key, !thread.is_listed);
     }
     keep_muted_open();
+    hold_during_pause();
     return std::move(found_);
   }
 
@@ -196,7 +197,7 @@ class Comparison {
 
   // People must not take a problem for over because it is muted, so good news still lists it.
   void keep_muted_open() {
-    if (policy_.is_program() || policy_.is_pager()) return;
+    if (!policy_.is_conversation()) return;
     for (const auto& problem : problems_) {
       for (const auto& alert : problem.alerts) {
         const Item item{&problem, &alert};
@@ -208,6 +209,26 @@ class Comparison {
         own->second = false;
         found_.listed.push_back(item);
       }
+    }
+  }
+
+  // A message that lacks a known outage tells people that it is over. If the outage has returned
+  // before, that would soon need a correction, so milder news waits for its end or its return.
+  void hold_during_pause() {
+    const auto is_emergency = [](const BadNews& bad) {
+      return bad.item.report().stage.impact >= Impact::kWritesFail;
+    };
+    if (!policy_.is_conversation() || std::ranges::any_of(found_.worse, is_emergency)) return;
+    for (const auto& problem : problems_) {
+      const auto& record = *problem.record;
+      const auto* const told = problem.told;
+      if (told == nullptr || !told->is_known() || !record.paused_at || problem.stands_alone() ||
+          told->impact() < Impact::kWritesFail ||
+          (!told->is_relapse && record.returned_at <= told->since))
+        continue;
+      found_.held_until = std::max<WallTime>(
+          found_.held_until,
+          *record.paused_at + std::min<Duration>(kEmergencyIsOver, policy_.dedup_window));
     }
   }
 

@@ -28,6 +28,9 @@ struct Differences {
   std::map<std::string_view, bool> ended_threads;
   bool got_worse = false;  ///< `worse` concerns a thread that the channel knows
   bool is_urgent = false;  ///< it does not wait for `group_interval`
+  /// Until then, a message would be premature good news: an outage that keeps returning has a
+  /// pause.
+  WallTime held_until{};
 
   bool has_news() const { return !worse.empty() || !ended.empty() || !acknowledged.empty(); }
 };

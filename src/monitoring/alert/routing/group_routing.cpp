@@ -109,12 +109,16 @@ std::optional<SteadyTime> GroupRouting::escalation_of(const Problem& problem,
       alert.acknowledged || !muting_times(rules_.options, route_, now_.wall).empty())
     return std::nullopt;
   std::optional<WallTime> told_since;
+  WallTime acknowledged_at{};  // for an earlier outage
   for (const auto& [reader, told] : problem.notified->told) {
     if (told.is_shown() && has_channel(route_.channels, reader.channel))
       told_since = std::min(told_since.value_or(told.since), told.since);
+    if (problem.notified->record->returned_at > told.acknowledged_at)
+      acknowledged_at = std::max(acknowledged_at, told.acknowledged_at);
   }
   if (!told_since && !route_.channels.empty()) return std::nullopt;
-  const auto since = std::max(told_since.value_or(WallTime::min()), report.severity_since);
+  const auto since =
+      std::max({told_since.value_or(WallTime::min()), report.severity_since, acknowledged_at});
   return now_.steady - std::max(now_.wall - since, Duration(0)) + *route_.escalate_after;
 }
 

@@ -114,9 +114,12 @@ std::string reason_of(NotificationKind kind, const Differences& difference, cons
   const auto is_answer = [](const BadNews& bad) { return bad.news == News::kAnswer; };
   if (!worse.empty() && std::ranges::all_of(worse, is_answer))
     return "the diagnosis has changed since the last notification";
+  // Nobody is known to work on a later outage that the message has too.
+  const bool is_all_acknowledged = std::ranges::all_of(
+      difference.listed, [](Item item) { return item.alert->acknowledged.has_value(); });
   for (const auto& bad : worse) {
     if (const auto& acknowledged = bad.item.alert->acknowledged;
-        acknowledged && acknowledged->is_exceeded)
+        acknowledged && acknowledged->is_exceeded && is_all_acknowledged)
       return acknowledged->first->by + " is working on it";
   }
   std::set<std::string> users;
@@ -154,28 +157,56 @@ std::vector<Item> remaining_beside(Item end, const Reader& reader, WallTime now)
   return named;
 }
 
+std::string sentence_about(Item item) {
+  const auto& alert = *item.report().alert;
+  return alert.next->title.empty() ? first_sentence(alert.summary) : alert.next->title;
+}
+
 // Readers take "Not resolved" to refer to their last message, so it is said only of what has been
 // true since. What is new to them, or can bring back what has ended, comes before the good news.
 void name_remaining(Item end, const Reader& reader, model::Notification& message) {
   const auto last = reader.last_message(end.problem->record->cluster);
-  std::vector<std::string> later;
-  for (const auto item : remaining_beside(end, reader, message.created_at)) {
-    const auto& alert = *item.report().alert;
-    const auto text = alert.next->title.empty() ? first_sentence(alert.summary) : alert.next->title;
-    if (last && item.report().present_since > *last)
-      message.remains.push_back("Now firing: " + text);
-    else if (end.report().is(&Relation::can_bring_back, item.report()))
-      message.remains.push_back("Still firing: " + text);
-    else
-      later.push_back("Not resolved: " + text);
+  const auto is_new = [last](Item item) { return last && item.report().present_since > *last; };
+  const auto leads = [&](Item item) {
+    return is_new(item) || end.report().is(&Relation::can_bring_back, item.report());
+  };
+  auto remaining = remaining_beside(end, reader, message.created_at);
+  const auto more = remaining.size() - std::min(remaining.size(), kMostRemaining);
+  // The worst one is named in any case.
+  if (more > 0) std::stable_partition(remaining.begin() + 1, remaining.end(), leads);
+  remaining.resize(remaining.size() - more);
+  std::ranges::stable_partition(remaining, leads);
+  for (const auto item : remaining) {
+    const auto* const label = is_new(item)  ? "Now firing: "
+                              : leads(item) ? "Still firing: "
+                                            : "Not resolved: ";
+    message.remains.push_back(label + sentence_about(item));
+    message.leading_remains += leads(item) ? 1U : 0U;
+    message.impact = std::max(message.impact, item.report().impact_on_requests());
   }
-  auto& texts = message.remains;
-  message.leading_remains = std::min(texts.size(), kMostRemaining);
-  texts.insert(texts.end(), later.begin(), later.end());
-  if (texts.size() <= kMostRemaining) return;
-  const auto more = texts.size() - kMostRemaining;
-  texts.resize(kMostRemaining);
-  texts.push_back(fmt::format("{} more {} open.", more, more == 1 ? "problem is" : "problems are"));
+  if (more > 0)
+    message.remains.push_back(
+        fmt::format("{} more {} open.", more, more == 1 ? "problem is" : "problems are"));
+}
+
+// People believe the newest message about a cluster, so it must not say less than they know.
+void name_worse_problem(const Reader& reader, const Policy& policy, model::Notification& message) {
+  std::optional<Item> worst;
+  for (const auto& problem : reader.problems()) {
+    const auto* const told = reader.told(problem);
+    if (told == nullptr || !told->is_shown() || problem.stands_alone() ||
+        std::ranges::count(message.alerts, problem.record->cluster,
+                           &model::NotifiedAlert::cluster) == 0)
+      continue;
+    for (const auto& alert : problem.alerts) {
+      const Item item{&problem, &alert};
+      const auto impact = item.report().impact_on_requests();
+      if (impact <= message.impact || !is_present(item, policy, message.created_at)) continue;
+      message.impact = impact;
+      worst = item;
+    }
+  }
+  if (worst) message.remains.push_back("Also firing: " + sentence_about(*worst));
 }
 
 class AlertWriter {
@@ -274,8 +305,12 @@ model::Notification make_message(NotificationKind kind, const Differences& diffe
                                              : NotificationStatus::kFiring;
   if (lines.empty()) return message;
   const auto& [first, end] = lines.front();
+  for (const auto item : difference.listed)
+    message.impact = std::max(message.impact, item.report().impact_on_requests());
   if (end != nullptr && first.problem->record->is_built_in) name_remaining(first, reader, message);
   mark_implied(lines, message);
+  if (policy.is_conversation() && !first.problem->stands_alone())
+    name_worse_problem(reader, policy, message);
   return message;
 }
 

@@ -21,15 +21,20 @@ struct Expectation {
   WallTime told_at{};
   Impact most = Impact::kWrongData;
   bool is_same_rule = false;
+  Impact impact = Impact::kNone;  ///< that the reader expects of it
 };
 using Expectations = std::vector<Expectation>;
 
 void expect(const RoutedProblem& known, const Told& told, Impact most, Item item,
             Expectations& all) {
   for (const auto& shown : told.alerts) {
-    const auto& rule = known.alert(shown.id).report->alert->rule;
-    if (shown.is_open() || !told.is_known())
-      all.push_back({&shown, told.at.wall, most, rule == item.report().alert->rule});
+    if (!shown.is_open() && told.is_known()) continue;
+    const auto& report = *known.alert(shown.id).report;
+    // The measurements of effects lag behind their cause, also if a message has left it out since.
+    const bool is_ending_cause = &known != item.problem && report.phase != Phase::kPresent;
+    all.push_back(
+        {&shown, told.at.wall, most, report.alert->rule == item.report().alert->rule,
+         is_ending_cause ? std::max(shown.stage.impact, report.stage.impact) : shown.stage.impact});
   }
 }
 
@@ -45,7 +50,7 @@ bool stays_away(Item item, const Told& told) {
          });
 }
 
-Expectations expectations_of(Item item, const Reader& reader) {
+Expectations expectations_of(Item item, const Reader& reader, const Policy& policy) {
   Expectations all;
   const auto& report = item.report();
   if (const auto* const own = reader.known(*item.problem);
@@ -62,6 +67,8 @@ Expectations expectations_of(Item item, const Reader& reader) {
       if (relation.names && told->find_open(relation.alert_id) != nullptr &&
           report.alert->pending_since <= told->at.wall)
         most = Impact::kWrongData;
+      // One outage is one page, also if its cause is found later. The page gets the new answer.
+      if (relation.is_its_outage && policy.is_pager()) most = Impact::kWrongData;
     }
     if (most) expect(*other, *told, *most, item, all);
   }
@@ -124,14 +131,14 @@ bool knows_answer(Item item, const Reader& reader) {
   return std::ranges::any_of(reader.related_in(item.problem->record->cluster), has_it);
 }
 
-std::optional<News> compare(Item item, const Reader& reader, Timer& timer) {
-  const auto expected = expectations_of(item, reader);
+std::optional<News> compare(Item item, const Reader& reader, const Policy& policy, Timer& timer) {
+  const auto expected = expectations_of(item, reader, policy);
   if (expected.empty()) return News::kNew;
   Stage worst{.severity = severity_given(item, reader)};
   double by_same_rule = 0;
   for (const auto& one : expected) {
     const auto& told = one.shown->stage;
-    worst.impact = std::max(worst.impact, std::min(told.impact, one.most));
+    worst.impact = std::max(worst.impact, std::min(one.impact, one.most));
     worst.severity = std::max(worst.severity, told.severity);
     worst.slowness = std::max(worst.slowness, told.slowness);
     if (one.is_same_rule) by_same_rule = std::max(by_same_rule, told.slowness);
@@ -146,26 +153,26 @@ std::optional<News> compare(Item item, const Reader& reader, Timer& timer) {
 }
 
 // Whoever repaired an outage has left its page. An outage that keeps returning rings once in each
-// `dedup_window`.
+// `dedup_window`, unless an acknowledgement has silenced its page.
 bool has_returned(Item item, const Told& told, const Policy& policy, Timer& timer) {
   const auto& returned_at = item.problem->record->returned_at;
   const auto& page = told.page;
   if (page.key.empty() || !returned_at || *returned_at <= page.opened_at) return false;
   WallTime due = *returned_at + kReturnHolds;
-  if (page.is_return) due = std::max<WallTime>(due, page.opened_at + policy.dedup_window);
+  if (page.is_return && told.acknowledged_at < page.opened_at)
+    due = std::max<WallTime>(due, page.opened_at + policy.dedup_window);
   return !timer.waits_until(due);
 }
 
-// The same alert again, soon after its end, is news only if it lasts, makes requests fail, or has
-// another cause. A proposed repair waits for an answer, so it is news each time.
-// Elections would be over when the window ends.
+// The same alert again, soon after its end, is news only if it lasts, applications notice it, or it
+// has another cause. A proposed repair waits for an answer, so it is news each time.
 bool waits_for_dedup_window(Item item, const Told& told, const Policy& policy, Timer& timer) {
   const auto& report = item.report();
   const auto before = std::ranges::find(told.alerts, item.alert->id(), &ShownAlert::id);
   const auto family = item.problem->record->key.family;
   if (told.belief != Belief::kEnded || before == told.alerts.end() ||
-      family == ProblemKind::kProposedRepair || family == ProblemKind::kElections ||
-      report.stage.impact > Impact::kSlow || report.stage.severity > before->stage.severity)
+      family == ProblemKind::kProposedRepair || report.stage.impact == Impact::kWrongData ||
+      report.impact_on_requests() > Impact::kNone || report.stage.severity > before->stage.severity)
     return false;
   Expectations sent;
   expect(*item.problem, told, Impact::kWrongData, item, sent);
@@ -178,9 +185,9 @@ bool waits_for_dedup_window(Item item, const Told& told, const Policy& policy, T
 std::optional<News> news_about(Item item, const Reader& reader, const Policy& policy,
                                Timer& timer) {
   const auto* const told = reader.told(*item.problem);
-  if (told == nullptr) return compare(item, reader, timer);
+  if (told == nullptr) return compare(item, reader, policy, timer);
   if (told->is_known() && has_returned(item, *told, policy, timer)) return News::kReturned;
-  const auto news = compare(item, reader, timer);
+  const auto news = compare(item, reader, policy, timer);
   if (news && waits_for_dedup_window(item, *told, policy, timer)) return std::nullopt;
   if (!news && told->is_known() && told->delivery == Delivery::kDue) return News::kUndelivered;
   return news;

@@ -55,7 +55,7 @@ ShownAlert& show(Item item, const Policy& policy, Told& told) {
 
 // People need no end of a consequence that was only listed beside its cause.
 bool is_implied(Item item, const std::vector<Item>& listed, const Policy& policy) {
-  if (policy.is_program() || policy.is_pager() || item.problem->stands_alone() ||
+  if (!policy.is_conversation() || item.problem->stands_alone() ||
       !item.problem->record->is_consequence())
     return false;
   const auto& effect = item.report();
@@ -225,6 +225,23 @@ std::vector<End> note_update(const Differences& difference, const Policy& policy
     }
   }
   return ends;
+}
+
+void note_omitted(const model::Notification& message, const Policy& policy, Reader& reader) {
+  if (!policy.is_conversation() || message.kind == model::NotificationKind::kUpdated) return;
+  for (const auto& problem : reader.problems()) {
+    const auto* const told = reader.told(problem);
+    if (told == nullptr || problem.stands_alone() || told->impact() <= message.impact ||
+        std::ranges::count(message.alerts, problem.record->cluster,
+                           &model::NotifiedAlert::cluster) == 0)
+      continue;
+    for (auto& shown : reader.change(problem).alerts) {
+      const Item item{&problem, &problem.alert(shown.id)};
+      if (shown.is_open() && item.report().impact_on_requests() > message.impact &&
+          !is_present(item, policy, message.created_at))
+        shown.stage.impact = std::min(shown.stage.impact, message.impact);
+    }
+  }
 }
 
 void forget_settled(const Policy& policy, Timer& timer, Reader& reader) {

@@ -32,6 +32,11 @@ std::vector<End> note_ends(const Differences& difference, const Policy& policy, 
 std::vector<End> note_update(const Differences& difference, const Policy& policy, Now now,
                              Reader& reader);
 
+/// People believe the newest message about a cluster. If it states a milder impact than a known
+/// problem had that is not present now, that problem is news again when it returns. Pagers and
+/// programs keep each alert until they get its end.
+void note_omitted(const model::Notification& message, const Policy& policy, Reader& reader);
+
 /// Forgets what needs no end, and what is too old to be a relapse if it returns.
 void forget_settled(const Policy& policy, Timer& timer, Reader& reader);
 

@@ -57,6 +57,7 @@ void NotificationRouter::note_problem(ProblemPtr record, Now now) {
   // The groups that it is about to leave.
   if (has_news && !is_new) schedule(problem, now);
   problem.record = with_shown_reports(std::move(record), problem);
+  rules_.acknowledgements.remove_outdated(*problem.record);
   bool inhibits_others = false;
   for (const auto& report : problem.record->reports)
     inhibits_others |= follow(id, report, has_news, now);

@@ -98,7 +98,7 @@ class NotificationRouter {
   /// time night". Empty: it is not muted.
   std::string muted_by(std::string_view alert_id, WallTime at) const;
   /// The channels that have been sent the problem of this alert, or one that explains it, with the
-  /// time of their last message about it.
+  /// time of their last message about it. A channel that believes it to be milder does not count.
   std::map<std::string, WallTime> notified(std::string_view alert_id) const;
   NextMessages next_messages(std::string_view alert_id, Now now) const;
   /// Empty: no such alert fires.

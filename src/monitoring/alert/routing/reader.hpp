@@ -66,6 +66,8 @@ struct Policy {
 
   bool is_program() const { return filter.keeps_groups; }
   bool is_pager() const { return filter.keeps_incidents; }
+  /// People read its messages one after another, as in a chat.
+  bool is_conversation() const { return !is_program() && !is_pager(); }
 };
 
 /// What a channel has been told, with the changes that a message is about to make.

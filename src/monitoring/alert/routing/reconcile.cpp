@@ -31,6 +31,7 @@ std::optional<Now> last_message(std::span<const RoutedProblem> problems, const G
 
 bool waits(const Differences& difference, std::optional<Now> last, const Policy& policy,
            Timer& timer) {
+  if (timer.waits_until(difference.held_until)) return true;
   if (difference.is_urgent) return false;
   if (difference.worse.empty() && difference.ended.empty()) {
     WallTime latest{};
@@ -40,6 +41,12 @@ bool waits(const Differences& difference, std::optional<Now> last, const Policy&
     return latest <= timer.now().wall && timer.waits_until(latest + kMoreAcknowledgements);
   }
   if (!last) return timer.waits_until(policy.first_message_at);
+  // The last message may have said that requests work.
+  if (std::ranges::any_of(difference.worse, [](const BadNews& bad) {
+        return needs_new_page(bad.news) &&
+               bad.item.report().impact_on_requests() > model::Impact::kSlow;
+      }))
+    return false;
   // Good news has already waited for the bad news of the last message.
   const bool has_waited = std::ranges::any_of(difference.ended, [&last](Item item) {
     return item.report().alert->resolved_at <= last->wall;
@@ -90,6 +97,7 @@ Reconciled reconcile(std::span<const RoutedProblem> problems, const Policy& poli
     auto message = make_message(*kind, difference, ends, reader, policy, now.wall);
     if (!message.alerts.empty()) {
       if (policy.is_pager()) resolve_pages(reader, policy, message);
+      note_omitted(message, policy, reader);
       result.message = std::move(message);
     }
     // Other news may have waited for this message.

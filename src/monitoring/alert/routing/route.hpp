@@ -101,7 +101,8 @@ struct RoutingOptions {
   std::map<std::string, ChannelFilter> channels;  ///< by name; the default is to accept all
   std::vector<InhibitRule> inhibit = default_inhibit_rules();
   std::vector<MuteTime> mute_times;
-  /// An alert that fires again within this time after the last message about it waits until then.
+  /// An alert that fires again within this time after the last message about it waits until then,
+  /// unless applications notice it.
   Duration dedup_window{std::chrono::minutes(5)};
   /// Of the clusters that have some, by name.
   std::map<std::string, promql::Labels> cluster_labels{};

@@ -92,14 +92,19 @@ std::map<std::string, WallTime> NotificationRouter::notified(std::string_view al
   std::map<std::string, WallTime> channels;
   const auto found = find(alert_id);
   if (!found) return channels;
+  // A later message may have said that the problem was over, or the problem may be worse now.
+  const auto& report = *found->report;
+  const auto impact =
+      report.phase == Phase::kPresent ? report.impact_on_requests() : model::Impact::kNone;
   const auto add = [&](const NotifiedProblem& problem) {
     for (const auto& [reader, told] : problem.told) {
-      if (told.is_shown() && (reader.alert_id.empty() || reader.alert_id == alert_id))
+      if (told.is_shown() && told.impact() >= impact &&
+          (reader.alert_id.empty() || reader.alert_id == alert_id))
         channels.try_emplace(reader.channel, told.at.wall);
     }
   };
   add(*found->problem);
-  for (const auto& relation : found->report->relations) {
+  for (const auto& relation : report.relations) {
     const auto other = problems_.find({found->firing->problem.cluster, false, relation.key});
     if (other != problems_.end() && (relation.includes || relation.names)) add(other->second);
   }

@@ -27,6 +27,30 @@ TEST(NotificationRouter, ReportsTheNotifiedChannels) {
   EXPECT_THAT(scene.router.notified(slow), IsEmpty());
 }
 
+TEST(NotificationRouter, AnOutageThatReturnsIsNeitherNotifiedNorAcknowledged) {
+  RouterScene scene;
+  const auto outage = scene.fire("QuorumLost", "", Severity::kCritical);
+  scene.run(1min);
+  ASSERT_TRUE(scene.router.acknowledge({outage, "ann", "", scene.now.wall, {}}, scene.now));
+  scene.run(10s);
+  auto alert = *scene.router.find_firing(outage);
+  alert.evidence = model::Evidence::kEnding;
+  alert.cleared_at = scene.now.wall;
+  scene.update(alert);
+  scene.advance(1s);
+  scene.fire("MemberUnreachable");
+  EXPECT_THAT(scene.run(30s), ElementsAre("slack firing new: MemberUnreachable/infra1"));
+  EXPECT_EQ(scene.last.notifications.at(0).impact, model::Impact::kNone);
+  alert.evidence = model::Evidence::kFound;
+  alert.cleared_at.reset();
+  alert.returned_at = scene.now.wall;
+  scene.update(alert);
+  EXPECT_THAT(scene.router.notified(outage), IsEmpty());
+  EXPECT_EQ(scene.router.acknowledgement_for(outage, scene.now.wall), nullptr);
+  EXPECT_THAT(scene.step(), testing::SizeIs(1));
+  EXPECT_THAT(scene.router.notified(outage), ElementsAre(Pair("slack", scene.now.wall)));
+}
+
 TEST(NotificationRouter, PredictsTheNextReminderAndEscalation) {
   RouterScene scene(tree());
   const auto critical = scene.fire("QuorumLost", "", Severity::kCritical);

@@ -163,8 +163,9 @@ const Schema& RoutingSettings::schema() {
              "Time between reminders for an unacknowledged alert. Info alerts are not repeated.")
            .min(1min),
        field("dedup_window", &T::dedup_window,
-             "If an alert fires again within this time of its last message, and is not more "
-             "severe, the new message is held until this time has passed."),
+             "If an alert fires again within this time of its last message, is not more "
+             "severe and does not affect applications, the new message is held until this time "
+             "has passed."),
        field("routes", &T::routes,
              "An alert belongs to the first route whose conditions it meets."),
        field("default_inhibit_rules", &T::default_inhibit_rules,

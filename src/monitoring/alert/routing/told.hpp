@@ -94,6 +94,14 @@ struct Told {
   bool is_known() const { return belief == Belief::kKnown; }
   /// The channel shows it as firing.
   bool is_shown() const { return belief == Belief::kKnown || belief == Belief::kListed; }
+  /// The worst that the reader believes of its open alerts.
+  model::Impact impact() const {
+    auto worst = model::Impact::kNone;
+    for (const auto& one : alerts) {
+      if (one.is_open()) worst = std::max(worst, one.stage.impact);
+    }
+    return worst;
+  }
   /// nullptr: the alert is not open, in any group.
   const ShownAlert* find_open(std::string_view alert_id) const {
     const auto found = std::ranges::find_if(
