@@ -139,7 +139,10 @@ class Extractor {
     const bool begins_after_deletion = result.base.reason == Reason::kMassDeletion;
     if (!result.deletion && begins_after_deletion)
       result.deletion = find_deletion_before(catalogue_.coverage(), stretch, files_, result.base);
-    if (result.deletion) {
+    if (result.deletion && result.deletion->is_undone() &&
+        result.deletion->undone_at <= result.revision) {
+      result.deletion.reset();
+    } else if (result.deletion) {
       notes.push_back(fmt::format("This state is after {}. For the state before it, use {}.",
                                   describe(*result.deletion, to_rfc3339),
                                   revision_arguments(stretch, result.deletion->intact_revision)));

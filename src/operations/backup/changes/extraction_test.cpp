@@ -207,7 +207,14 @@ TEST_F(PointInTimeTest, LatestAsksAfterAMassDeletionUnlessTheKeysAreBack) {
                               HasSubstr("  plan c1-r5.db --rev=31")));
   write_until(70);
   capture(32, 70);
-  EXPECT_EQ(latest(), "r70");
+  EXPECT_THAT(latest(), HasSubstr("  plan c1-r5.db --rev=30\n")) << "these are other keys";
+  for (int key = 2; key <= 30; ++key) store.put(fmt::format("/k/{}", key), "v");
+  capture(71, 99);
+  EXPECT_EQ(latest(), "r99");
+  const auto later = find_later_changes(Catalogue(stored), *this, stored.backups[0], wording);
+  EXPECT_THAT(later.offer, ElementsAre(testing::_, "  plan --at=latest"));
+  EXPECT_TRUE(extract_at({.revision = 98}).value().deletion);
+  EXPECT_FALSE(extract_at({.revision = 99}).value().deletion);
 }
 
 TEST_F(PointInTimeTest, LatestReadsTheLeasesOfTheBackupBeforeItAsks) {

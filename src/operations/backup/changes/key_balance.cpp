@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -21,6 +22,12 @@ constexpr std::chrono::seconds kFallPause{30};
 std::size_t hash_of_key(std::string_view key) {
   return std::hash<std::string_view>{}(key);
 }
+
+struct FoundFall {
+  MassDeletion deletion{};
+  std::int64_t last = 0;  // the revision at which the fewest keys were left
+  Drain drain{};
+};
 
 // Follows the number of lasting keys, one revision at a time, and collects its mass deletions.
 class FallFinder {
@@ -47,14 +54,10 @@ class FallFinder {
     ++deleted_[queue];
   }
 
-  std::optional<MassDeletion> largest() && {
+  std::vector<FoundFall> finish() && {
     end_revision();
     end_fall();
-    const auto found =
-        std::ranges::max_element(found_, {}, [](const auto& each) { return each.first.keys; });
-    if (found == found_.end()) return std::nullopt;
-    found->first.is_made_up = keys_ >= found->first.keys_before;
-    return found->first;
+    return std::move(found_);
   }
 
  private:
@@ -67,6 +70,7 @@ class FallFinder {
     if (fall_.keys_before - keys_ <= fall_.keys) return;
     fall_.keys = fall_.keys_before - keys_;
     lowest_at_ = time_;
+    lowest_revision_ = revision_;
   }
 
   void end_fall() {
@@ -82,10 +86,10 @@ class FallFinder {
     if (is_regular(drain, drains_)) {
       // The monitor may know the drains before the backup. Here only hindsight can replace them.
       std::erase_if(found_, [&drain](const auto& each) {
-        return repeats(drain, each.second) && repeats(each.second, drain);
+        return repeats(drain, each.drain) && repeats(each.drain, drain);
       });
     } else {
-      found_.emplace_back(fall_, drain);
+      found_.push_back({fall_, lowest_revision_, drain});
     }
     drains_.push_back(drain);
   }
@@ -97,9 +101,10 @@ class FallFinder {
   MassDeletion fall_;
   std::int64_t baseline_ = 0;
   WallTime lowest_at_{};
+  std::int64_t lowest_revision_ = 0;
   std::map<std::string_view, std::int64_t> deleted_;  // in this fall, by queue
   std::vector<Drain> drains_;
-  std::vector<std::pair<MassDeletion, Drain>> found_;
+  std::vector<FoundFall> found_;
 };
 
 }  // namespace
@@ -156,7 +161,50 @@ std::optional<MassDeletion> KeyBalance::estimate(std::int64_t lasting_keys) {
       finder.add_deletion(*step.queue);
     }
   }
-  return std::move(finder).largest();
+  auto falls = std::move(finder).finish();
+  if (falls.empty()) return std::nullopt;
+  std::ranges::stable_sort(falls, std::greater(),
+                           [](const FoundFall& each) { return each.deletion.keys; });
+  for (auto& each : falls) {
+    each.deletion.undone_at = find_undo(each.deletion, each.last);
+    if (!each.deletion.is_undone()) return each.deletion;
+  }
+  return falls.front().deletion;
+}
+
+// The entries of a queue that happened to be deleted meanwhile need not return. So a key that was
+// younger than kBaselineOver counts only if it went among older ones with the same prefix. A key
+// that is deleted again soon after its return is still missing.
+std::int64_t KeyBalance::find_undo(const MassDeletion& deletion, std::int64_t last) const {
+  const auto visit_steps = [this](const auto& visit) {
+    std::unordered_map<std::size_t, WallTime> created;
+    for (const auto& step : steps_) {
+      if (leased_.contains(step.key)) continue;
+      const auto creation = created.extract(step.key);
+      if (step.queue == nullptr) created.emplace(step.key, step.time);
+      visit(step, !creation.empty() && step.time - creation.mapped() < kBaselineOver);
+    }
+  };
+  // The first and last revision at which each prefix lost an older key.
+  std::map<const std::string*, std::pair<std::int64_t, std::int64_t>> spans;
+  visit_steps([&](const Step& step, bool is_young) {
+    if (step.queue != nullptr && !is_young && step.revision > deletion.intact_revision &&
+        step.revision <= last)
+      spans.try_emplace(step.queue, step.revision, 0).first->second.second = step.revision;
+  });
+  std::unordered_set<std::size_t> lost;
+  std::unordered_set<std::size_t> missing;
+  std::int64_t last_return = 0;
+  visit_steps([&](const Step& step, bool is_young) {
+    if (step.queue == nullptr && missing.erase(step.key) > 0) last_return = step.revision;
+    const auto span = spans.find(step.queue);
+    if (span == spans.end()) return;
+    const bool is_part =
+        step.revision >= span->second.first && step.revision <= span->second.second;
+    if (is_part) lost.insert(step.key);
+    if (is_part || (is_young && lost.contains(step.key))) missing.insert(step.key);
+  });
+  return missing.empty() ? last_return : 0;
 }
 
 Result<std::optional<MassDeletion>> KeyBalance::find(const snapshot::KeyLog& backup) {

@@ -23,7 +23,9 @@ struct MassDeletion {
   std::int64_t intact_revision = 0;  ///< the last one before it
   std::int64_t keys = 0;             ///< less those that were created meanwhile
   std::int64_t keys_before = 0;
-  bool is_made_up = false;  ///< at the end, there are at least as many keys as before
+  std::int64_t undone_at = 0;  ///< the revision at which all deleted keys were back; 0: none
+
+  bool is_undone() const { return undone_at != 0; }
 };
 /// "a mass deletion: 50 of 52 keys were deleted, beginning at TIME".
 std::string describe(const MassDeletion& deletion,
@@ -41,8 +43,8 @@ class KeyBalance {
  public:
   /// Each revision once, in any order.
   void add(const snapshot::Segment& segment, std::int64_t first, std::int64_t last);
-  /// The largest mass deletion, if the backup has that many lasting keys. It may include leased
-  /// keys of the backup, so only nullopt is certain.
+  /// The largest mass deletion that was not undone, or else the largest one, if the backup has that
+  /// many lasting keys. It may include leased keys of the backup, so only nullopt is certain.
   std::optional<MassDeletion> estimate(std::int64_t lasting_keys);
   /// The same with the keys of the backup. Errors: kDataLoss.
   Result<std::optional<MassDeletion>> find(const snapshot::KeyLog& backup);
@@ -54,6 +56,9 @@ class KeyBalance {
     std::size_t key = 0;                 ///< its hash
     const std::string* queue = nullptr;  ///< of a deleted key; null: the key was created
   };
+
+  /// See MassDeletion. `last`: the revision at which the fewest keys were left.
+  std::int64_t find_undo(const MassDeletion& deletion, std::int64_t last) const;
 
   std::deque<Step> steps_;
   std::unordered_set<std::size_t> leased_;

@@ -29,7 +29,7 @@ struct BalancedStore {
     backup = store.snapshot();
     first = store.revision() + 1;
   }
-  // "30 of 100", or "none".
+  // "30 of 100", "undone" or "none".
   std::string deletion() const {
     const auto segment = store.segment(first, store.revision());
     const auto middle = (first + store.revision()) / 2;
@@ -37,6 +37,7 @@ struct BalancedStore {
     balance.add(segment, middle + 1, store.revision());
     balance.add(segment, first, middle);
     const auto found = balance.find(snapshot::KeyLog::read(backup).value()).value();
+    if (found && found->is_undone()) return "undone";
     return found ? fmt::format("{} of {}", found->keys, found->keys_before) : "none";
   }
 
@@ -107,6 +108,44 @@ TEST(KeyBalance, HasTheExceptionsOfKeysDeleted) {
          }
        },
        "200 of 700"},
+      {"other keys in their place", kNothing,
+       [](BalancedStore& s) {
+         s.store.delete_prefix("/app/");
+         s.fill("/app/new", 150);
+       },
+       "100 of 100"},
+      {"all but one are back", kNothing,
+       [](BalancedStore& s) {
+         s.store.delete_prefix("/app/");
+         s.fill("/app/", 99);
+         s.fill("/other/", 10);
+       },
+       "100 of 100"},
+      {"undone, beside a queue", kNothing,
+       [](BalancedStore& s) {
+         s.fill("/jobs/", 5);
+         s.store.delete_prefix("/jobs/");
+         s.store.delete_prefix("/app/");
+         s.fill("/app/", 100);
+         s.wait(400);
+         s.store.delete_prefix("/app/1");
+       },
+       "undone"},
+      {"undone, and deleted again at once", kNothing,
+       [](BalancedStore& s) {
+         s.store.delete_prefix("/app/");
+         s.fill("/app/", 100);
+         s.store.delete_prefix("/app/");
+       },
+       "100 of 100"},
+      {"a larger one was undone", [](BalancedStore& s) { s.fill("/shop/", 50); },
+       [](BalancedStore& s) {
+         s.store.delete_prefix("/app/");
+         s.fill("/app/", 100);
+         s.wait(400);
+         s.store.delete_prefix("/shop/");
+       },
+       "50 of 150"},
   };
   for (const auto& row : table) {
     BalancedStore cluster;

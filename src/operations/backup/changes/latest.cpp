@@ -21,6 +21,8 @@ struct LaterState {
   std::optional<MassDeletion> deletion{};
   std::optional<Error> trouble{};
 
+  /// Otherwise the state before it would only lose later writes.
+  bool lacks_deleted_keys() const { return deletion && !deletion->is_undone(); }
   bool is_damaged() const { return trouble && is_fault_of_file(*trouble); }
 };
 
@@ -102,14 +104,12 @@ std::vector<std::string> describe_choices(const Coverage& coverage, const Stretc
   lines.push_back(fmt::format("The change log has {}, up to {}.",
                               revisions_text(later.revision - source.revision, "more"),
                               wording.format_time(later.time)));
-  if (later.deletion) {
+  if (later.lacks_deleted_keys()) {
     lines.back() +=
         fmt::format(" They include {}.", describe(*later.deletion, wording.format_time));
     lines.emplace_back("To restore the state just before that deletion:");
     lines.push_back(command_for(later.deletion->intact_revision));
-    lines.emplace_back(later.deletion->is_made_up
-                           ? "To restore the latest state, which has as many keys again:"
-                           : "To restore the latest state, without the deleted keys:");
+    lines.emplace_back("To restore the latest state, without the deleted keys:");
   } else if (later.trouble && !later.is_damaged()) {
     lines.back() += fmt::format(" It is unknown whether they include a mass deletion: {}.",
                                 later.trouble->message);
@@ -118,7 +118,7 @@ std::vector<std::string> describe_choices(const Coverage& coverage, const Stretc
     lines.back() += " To restore them too:";
   }
   // `latest` would ask again, or would compare other sources than the one that was given.
-  const bool needs_revision = later.deletion || later.is_damaged() || !is_stored;
+  const bool needs_revision = later.lacks_deleted_keys() || later.is_damaged() || !is_stored;
   const auto base = &stretch == coverage.newest() ? "" : " " + shell_word(source.name);
   lines.push_back(needs_revision ? command_for(later.revision)
                                  : fmt::format("  {}{} --at=latest", wording.command, base));
@@ -183,7 +183,7 @@ Result<LatestState> find_end(const Catalogue& catalogue, HistoryFiles& files,
     return backup_as_latest(from, usual, stretch_with(coverage, usual.name), wording);
   const auto later = read_later_state(coverage, *stretch, files, from);
   if (later.trouble && !later.is_damaged()) return *later.trouble;
-  if (later.trouble || (later.deletion && !later.deletion->is_made_up)) {
+  if (later.trouble || later.lacks_deleted_keys()) {
     auto lines = describe_choices(coverage, *stretch, later, from, wording);
     if (later.revision <= from.revision)
       lines.push_back(fmt::format("To restore the backup before that:\n  {} {}", wording.command,
