@@ -125,10 +125,15 @@ class Flags(DeletionCase):
         listed = self.type(self.api("kv/deletions")["search_command"])
         self.assertIn("undelete /shop/orders/", listed)
         self.assertNotIn("hunter2", listed + json.dumps([self.deletions(), self.api("backups"), self.alert()]))
-        self.assertIsNone(self.deletions()[0]["restored_at"])
+        self.put_keys("/shop/orders/new-{}", 100)
+        for _ in range(2):  # the monitor looks every 2 s
+            self.wait_for_keys(101)
+        self.assertIsNone(self.deletions()[0]["restored_at"], "these are other keys")
+        self.assertEqual(self.alert()["state"], "firing")
         self.type(self.deletions()[0]["command"] + " --yes")
-        self.assertEqual(self.ctl("get", "--prefix", "/shop/"), before)
         self.wait("the undo", lambda: self.deletions()[0]["restored_at"])
+        self.ctl("del", "--prefix", "/shop/orders/new-")
+        self.assertEqual(self.ctl("get", "--prefix", "/shop/"), before)
 
 
 class Expected(DeletionCase):

@@ -18,7 +18,6 @@ import { MINUTE, resources, useNow, useRefresh, useResource } from "../data/page
 import { useRights } from "../data/rights";
 import type { BackupRecord, Backups, Deletions } from "../data/types";
 import { proofOf, restoreTitle, TONES, verificationText } from "../judge/backup";
-import { printable } from "../text/names";
 import { since } from "../text/time";
 import { integer, size } from "../text/units";
 import { ChangeLogSection } from "./backups/change_log";
@@ -165,8 +164,7 @@ function Deletion({ deletion, now }: { deletion: Deletions["deletions"][number];
       </p>
       {restored ? (
         <p className="second">
-          <b>Restored:</b> at <Moment at={restored} now={now} />, <code>{printable(folder ?? "")}</code> had as many
-          keys as before.
+          <b>Restored:</b> at <Moment at={restored} now={now} />, all deleted keys existed again.
         </p>
       ) : (
         <>

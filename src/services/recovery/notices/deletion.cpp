@@ -30,9 +30,9 @@ void continue_deletion(NoticedDeletion& first, const NoticedDeletion& rest) {
   first.has_other_prefixes |= rest.has_other_prefixes || rest.prefixes.empty();
   for (const auto& prefix : rest.prefixes)
     first.has_other_prefixes |= std::ranges::count(first.prefixes, prefix) == 0;
-  if (rest.folder.starts_with(first.folder)) return;
-  first.folder = common_folder(first.folder, rest.folder);
-  first.folder_keys = 0;
+  first.restored_at.reset();
+  if (!rest.folder.starts_with(first.folder))
+    first.folder = common_folder(first.folder, rest.folder);
 }
 
 struct DeletionLogFormat {
@@ -55,7 +55,6 @@ struct DeletionLogFormat {
     field("over", deletion.is_over);
     field.sparse("cluster_id", deletion.cluster_id);
     field.sparse("folder", deletion.folder);
-    field.sparse("folder_keys", deletion.folder_keys);
     field.sparse("restored_at", deletion.restored_at, stored::kUnixMillis);
   }
 
@@ -103,7 +102,6 @@ NoticedDeletion deletion_of(const Fall& fall, const std::optional<Losses>& losse
     deletion.has_other_prefixes =
         prefixes.size() > kNamedPrefixes || named < losses->total - losses->transient;
     deletion.folder = losses->folder;
-    deletion.folder_keys = losses->folder_keys;
   } else if (leases_explain(fall)) {
     deletion.keys = 0;
   }

@@ -33,8 +33,7 @@ struct NoticedDeletion {
   std::vector<std::string> prefixes{};  ///< that lost the most keys; empty: unknown
   bool has_other_prefixes = false;
   std::string folder{};                   ///< had all of the deleted keys; empty: none is known
-  std::int64_t folder_keys = 0;           ///< its lasting keys before the deletion; 0: unknown
-  std::optional<WallTime> restored_at{};  ///< when it was seen to have as many again
+  std::optional<WallTime> restored_at{};  ///< when all deleted keys were seen again
 
   bool is_mass() const { return target.empty(); }
   bool is_of_namespace() const { return target.starts_with("namespace/"); }
@@ -53,7 +52,6 @@ struct Losses {
   std::vector<Prefix> prefixes{};     ///< of the others; may be incomplete
   std::int64_t transient_before = 0;  ///< such keys before the fall, as far as they were counted
   std::string folder{};               ///< as in NoticedDeletion
-  std::int64_t folder_keys = 0;
 };
 
 /// The part of a fall that was not expected. `losses` nullopt: the keys could not be read.

@@ -39,7 +39,8 @@ struct DeletionTracker::Cluster {
   bool is_changed = false;  ///< `log`, since it was saved
   bool is_removed = false;
   SteadyTime followed_at{};
-  std::map<std::int64_t, RefillWatch> refills{};  ///< by the revision of the deletion
+  /// By the end of a mass deletion, so one that has continued starts over.
+  std::map<WallTime, MissingKeys> missing{};
   std::unique_ptr<ObjectWatch> objects{};
   std::unique_ptr<async::TaskScope> inspection{};
   std::unique_ptr<etcd::ClusterConnection> connection{};  ///< of the running inspection
@@ -157,8 +158,6 @@ Task<> DeletionTracker::inspect(Cluster& cluster, Fall fall, double limit) {
                     .benchmark_prefix = parts_.host.benchmark_prefix(),
                     .kubernetes_root = cluster.objects ? cluster.objects->root() : ""};
     losses = co_await read_losses(*cluster.connection, std::move(query));
-    co_await cluster.connection->close();
-    cluster.connection.reset();
   }
   auto deletion = deletion_of(fall, losses ? std::optional(*losses) : std::nullopt);
   fall.lasting = deletion.lasting_before();
@@ -171,37 +170,65 @@ Task<> DeletionTracker::inspect(Cluster& cluster, Fall fall, double limit) {
                        {{"cluster", cluster.name}, {"why", losses.error().message}});
   }
   if (deletion.percent > limit) record(cluster, deletion);
+  if (!cluster.connection) co_return;
+  // The next compaction removes the names of the deleted keys.
+  const auto& known = cluster.log.deletions;
+  const auto recorded = std::ranges::find(known, deletion.until, &NoticedDeletion::until);
+  if (losses && recorded != known.end()) {
+    auto& missing = cluster.missing[deletion.until];
+    // The deleted keys are newer than the revision that would name them.
+    if (losses->total <= losses->transient) missing.give_up();
+    if (missing.is_due(cluster.counts.keys())) co_await compare_names(cluster, *recorded);
+  }
+  co_await cluster.connection->close();
+  cluster.connection.reset();
 }
 
 void DeletionTracker::look_for_refill(Cluster& cluster, const model::ClusterView& view) {
-  const auto& deletions = cluster.log.deletions;
-  std::erase_if(cluster.refills, [&deletions](const auto& refill) {
-    return std::ranges::count(deletions, refill.first, &NoticedDeletion::revision) == 0;
-  });
   if (cluster.connection || serving_member(view) == nullptr) return;
+  const auto& deletions = cluster.log.deletions;
+  std::erase_if(cluster.missing, [&deletions](const auto& each) {
+    return std::ranges::count(deletions, each.first, &NoticedDeletion::until) == 0;
+  });
   for (const auto& deletion : deletions) {
-    if (deletion.folder_keys == 0 || deletion.restored_at) continue;
-    auto& refill = cluster.refills.try_emplace(deletion.revision, deletion.keys).first->second;
-    if (!refill.is_due(cluster.counts.keys())) continue;
+    if (!deletion.is_mass() || deletion.restored_at) continue;
+    auto& missing = cluster.missing[deletion.until];
+    if (deletion.is_compacted && !missing.has_names()) continue;
+    if (!missing.is_due(cluster.counts.keys())) continue;
     prepare_inspection(cluster, view);
     if (cluster.connection)
       cluster.inspection->spawn("restored keys of " + cluster.name,
-                                inspect_folder(cluster, deletion.revision, deletion.folder));
+                                inspect_folder(cluster, deletion));
     return;
   }
 }
 
-Task<> DeletionTracker::inspect_folder(Cluster& cluster, std::int64_t revision,
-                                       std::string folder) {
-  const auto keys = co_await count_folder(*cluster.connection, std::move(folder));
+Task<> DeletionTracker::inspect_folder(Cluster& cluster, NoticedDeletion deletion) {
+  co_await compare_names(cluster, std::move(deletion));
   co_await cluster.connection->close();
   cluster.connection.reset();
-  if (!keys) co_return;
-  for (auto& deletion : cluster.log.deletions) {
-    if (deletion.revision != revision || deletion.folder_keys == 0) continue;
-    cluster.refills.at(revision).set_missing(deletion.folder_keys - *keys);
-    if (*keys < deletion.folder_keys) continue;
-    deletion.restored_at = SystemClock{}.now().wall;
+}
+
+Task<> DeletionTracker::compare_names(Cluster& cluster, NoticedDeletion deletion) {
+  auto& missing = cluster.missing[deletion.until];
+  if (!missing.has_names()) {
+    auto before = co_await read_lasting_names(*cluster.connection, deletion.folder,
+                                              deletion.intact_revision, MissingKeys::kMaxKeys);
+    if (before) {
+      missing.set_names_before(*std::move(before));
+    } else if (before.error().code != ErrorCode::kUnavailable) {
+      missing.give_up();
+    }
+    if (!missing.has_names()) co_return;
+  }
+  // Applications may have added other keys since.
+  auto now = co_await read_lasting_names(*cluster.connection, deletion.folder, 0,
+                                         2 * MissingKeys::kMaxKeys);
+  if (now) missing.remove_existing(*std::move(now));
+  if (!missing.are_back()) co_return;
+  for (auto& each : cluster.log.deletions) {
+    if (!each.is_mass() || each.until != deletion.until) continue;
+    each.restored_at = SystemClock{}.now().wall;
     cluster.is_changed = true;
   }
 }
@@ -277,7 +304,7 @@ void DeletionTracker::follow_recovery(Cluster& cluster) {
 void DeletionTracker::update_alerts(Cluster& cluster) {
   const auto now = SystemClock{}.now().wall;
   for (auto& deletion : cluster.log.deletions) {
-    if (!deletion.is_over && alert_ends(deletion, cluster.counts.keys(), now))
+    if (!deletion.is_over && alert_ends(deletion, now))
       cluster.is_changed = deletion.is_over = true;
   }
   parts_.host.set_findings(cluster.name, alert::kKeysDeleted, find_mass_deletion(cluster));

@@ -83,8 +83,9 @@ class DeletionTracker final : public interfaces::DeletionSource {
   void look_for_fall(Cluster& cluster, const model::ClusterView& view);
   Task<> inspect(Cluster& cluster, Fall fall, double limit);
   void look_for_refill(Cluster& cluster, const model::ClusterView& view);
-  /// `revision`: that of the deletion.
-  Task<> inspect_folder(Cluster& cluster, std::int64_t revision, std::string folder);
+  Task<> inspect_folder(Cluster& cluster, NoticedDeletion deletion);
+  /// Needs the connection of an inspection.
+  Task<> compare_names(Cluster& cluster, NoticedDeletion deletion);
   /// Sets the connection of an inspection, if a member is serving.
   void prepare_inspection(Cluster& cluster, const model::ClusterView& view);
   void record(Cluster& cluster, NoticedDeletion deletion);

@@ -52,7 +52,7 @@ class LossReader {
       if (rest->lost > next->lost) co_await add(prefix, range, rest->lost - next->lost);
       rest = std::move(next);
     }
-    co_await find_folder();
+    find_folder();
     co_return losses_;
   }
 
@@ -86,20 +86,15 @@ class LossReader {
     co_return rest;
   }
 
-  Task<> find_folder() {
-    if (losses_.prefixes.empty()) co_return;
+  void find_folder() {
+    if (losses_.prefixes.empty()) return;
     auto folder = losses_.prefixes.front().name;
     std::int64_t lost = 0;
     for (const auto& prefix : losses_.prefixes) {
       folder = common_folder(folder, prefix.name);
       lost += prefix.keys;
     }
-    if (folder.empty() || lost < losses_.total - losses_.transient) co_return;
-    losses_.folder = folder;
-    etcd::GetOptions options{
-        .range = etcd::KeyRange::prefix(folder), .revision = after_, .count_only = true};
-    const auto left = co_await get(std::move(options));
-    if (left) losses_.folder_keys = left->count() + lost;
+    if (lost >= losses_.total - losses_.transient) losses_.folder = std::move(folder);
   }
 
   Task<Result<void>> count_transient_objects() {
@@ -230,13 +225,27 @@ Task<Result<Losses>> read_losses(etcd::ClusterConnection& connection, LossQuery 
   co_return co_await reader.read();
 }
 
-Task<Result<std::int64_t>> count_folder(etcd::ClusterConnection& connection, std::string folder) {
+Task<Result<KeyNames>> read_lasting_names(etcd::ClusterConnection& connection, std::string folder,
+                                          std::int64_t revision, std::int64_t most) {
+  constexpr std::int64_t kNamesPerPage = 1'000;
   etcd::Kv kv(connection);
-  etcd::GetOptions options{.range = etcd::KeyRange::prefix(std::move(folder)), .count_only = true};
   const auto deadline = std::chrono::steady_clock::now() + kReadLossesWithin;
-  const auto counted = co_await kv.get(std::move(options), deadline);
-  if (!counted) co_return counted.error();
-  co_return counted->count();
+  etcd::GetOptions options{.range = etcd::KeyRange::prefix(std::move(folder)),
+                           .limit = kNamesPerPage,
+                           .revision = revision,
+                           .keys_only = true};
+  for (KeyNames names;;) {
+    const auto begun = std::chrono::steady_clock::now();
+    const auto page = co_await kv.get(options, deadline);
+    if (!page) co_return page.error();
+    if (page->count() > most) co_return Error{ErrorCode::kResourceExhausted, "too many keys"};
+    for (const auto& each : page->kvs())
+      if (each.lease() == 0 && !backup::is_transient_object(each.key())) names.add(each.key());
+    if (!page->more() || page->kvs().empty()) co_return names;
+    options.range.key = page->kvs().rbegin()->key() + '\0';
+    if (options.revision == 0) options.revision = page->header().revision();
+    co_await async::sleep_for(std::chrono::steady_clock::now() - begun);
+  }
 }
 
 }  // namespace etcdmon::recovery

@@ -6,6 +6,7 @@
 
 #include "async/task.hpp"
 #include "recovery/notices/deletion.hpp"
+#include "recovery/notices/emptied_folder.hpp"
 
 namespace etcdmon::etcd {
 class ClusterConnection;
@@ -29,8 +30,13 @@ struct LossQuery {
 /// of Kv::get; kOutOfRange: the revision before the fall was compacted.
 Task<Result<Losses>> read_losses(etcd::ClusterConnection& connection, LossQuery query);
 
-/// The present number of keys. It costs one read of the index, which is linearizable because a
-/// member that lags would still have the deleted keys. Errors: those of Kv::get.
-Task<Result<std::int64_t>> count_folder(etcd::ClusterConnection& connection, std::string folder);
+/// The keys in `folder` that are not meant to disappear, at `revision`; 0: now. The reads are
+/// linearizable, because a member that lags would still have the deleted keys.
+///
+/// Cost: a page of names for each 1,000 keys, for 8 s at most; before 3.6, etcd also reads their
+/// values. The member works for it half of the time at most.
+/// Errors: those of Kv::get; kResourceExhausted: the folder has more than `most` keys.
+Task<Result<KeyNames>> read_lasting_names(etcd::ClusterConnection& connection, std::string folder,
+                                          std::int64_t revision, std::int64_t most);
 
 }  // namespace etcdmon::recovery

@@ -211,9 +211,8 @@ std::string ctl_arguments(const NoticedDeletion& deletion) {
   return fmt::format("undelete {}{}", key_argument(deletion.folder), cluster);
 }
 
-bool alert_ends(const NoticedDeletion& deletion, std::int64_t keys, WallTime now) {
-  return std::chrono::abs(now - deletion.until) > 15min || deletion.restored_at.has_value() ||
-         (deletion.is_mass() && keys >= deletion.keys_before);
+bool alert_ends(const NoticedDeletion& deletion, WallTime now) {
+  return std::chrono::abs(now - deletion.until) > 15min || deletion.restored_at.has_value();
 }
 
 alert::Finding finding_of(const NoticedDeletion& deletion, std::string_view cluster) {

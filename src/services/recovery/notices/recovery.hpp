@@ -51,9 +51,8 @@ enum class Names : std::uint8_t { kHidden, kShown };
 std::string summary_of(const NoticedDeletion& deletion, std::string_view cluster, Names names);
 /// The arguments of `ctl` that undo a deletion, or that list what can be restored.
 std::string ctl_arguments(const NoticedDeletion& deletion);
-/// After 15 minutes, or when a mass deletion was undone or the cluster has as many `keys` as
-/// before.
-bool alert_ends(const NoticedDeletion& deletion, std::int64_t keys, WallTime now);
+/// After 15 minutes, or when the keys of a mass deletion are back.
+bool alert_ends(const NoticedDeletion& deletion, WallTime now);
 /// For the rule KeysDeleted or NamespaceDeleted.
 alert::Finding finding_of(const NoticedDeletion& deletion, std::string_view cluster);
 

@@ -103,10 +103,10 @@ TEST(Recovery, SavesOnceAndSaysWhatIsLeft) {
   }
 }
 
-TEST(Recovery, ANamespaceIsReportedFor15MinutesAtAnyNumberOfKeys) {
+TEST(Recovery, ANamespaceIsReportedFor15Minutes) {
   const NoticedDeletion deletion{.target = "namespace/shop", .until = kNow, .revision = 7};
-  EXPECT_FALSE(alert_ends(deletion, 500, kNow + 14min));
-  EXPECT_TRUE(alert_ends(deletion, 500, kNow + 16min));
+  EXPECT_FALSE(alert_ends(deletion, kNow + 14min));
+  EXPECT_TRUE(alert_ends(deletion, kNow + 16min));
   const auto finding = finding_of(deletion, "prod");
   EXPECT_EQ(finding.subject, "shop");
   EXPECT_EQ(finding.severity, model::Severity::kInfo);

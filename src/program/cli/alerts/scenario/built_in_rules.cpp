@@ -74,7 +74,7 @@ std::vector<alert::Finding> find_deletion(const model::ClusterView& cluster,
   }
   if (log.deletions.empty()) return {};
   auto& newest = log.deletions.back();
-  newest.is_over |= alert_ends(newest, counts.keys(), cluster.observation.at.wall);
+  newest.is_over |= alert_ends(newest, cluster.observation.at.wall);
   if (newest.is_over) return {};
   return {finding_of(newest, cluster.observation.cluster)};
 }
