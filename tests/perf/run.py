@@ -10,7 +10,7 @@ import sys
 import time
 
 from driver import (alerting, bench, burst, calls, change_log, check_perf, control, cost_to_etcd, ctl, dashboards, detection, emergency, extraction, files, fleet, growth, history, honesty, key_counts,
-                    largest, overload, parse, past, previous, read_pace, report, rules, sampling, scraping, sizing, static, status_api, worst_hour)
+                    largest, looking, overload, parse, past, previous, read_pace, report, rules, sampling, scraping, sizing, static, status_api, worst_hour)
 from harness import Missing
 
 NUMBERS = {
@@ -38,6 +38,7 @@ NUMBERS = {
     "calls": (calls.measure, "unary gRPC calls, against h2load"),
     "ctl": (ctl.measure, "`ctl` against etcdctl: one key, a million keys, a snapshot"),
     "emergency": (emergency.measure, "`undelete`, `du`, `diff`, `member list`, `check`, `backup fetch`, and `snapshot status` and `restore`, against what they should cost"),
+    "looking": (looking.measure, "how long a client's writes wait during each command that only reads"),
     "read_pace": (read_pace.measure, "the p99 of a loaded cluster while `ctl du` reads at its own pace, against a fixed rate"),
     "files": (files.measure, "`ctl get --file` and `du --file` on 2 GB and a tenth of it, against etcdutl"),
     "change_log": (change_log.measure, "what the capture of changes costs a follower at 1,000 writes a second, and the monitor's host"),
