@@ -118,7 +118,7 @@ class Draws(unittest.TestCase):
     def test_known_dead_ends(self):
         for draw, has_ended, is_known in [("member-lost-disk+login", True, True), ("member-lost-disk+login", False, False),
                                           ("member-stopped+another-cluster", False, True), ("member-stopped+login", False, False),
-                                          ("keys-deleted-and-compacted+disk-with-snapshots", False, True),
+                                          ("keys-deleted-and-compacted+disk-with-snapshots", False, False),
                                           ("cluster-lost+another-cluster+disk-with-snapshots", False, False)]:
             with self.subTest(draw, has_ended=has_ended):
                 self.assertEqual(Draw.of(draw).is_known_dead_end(has_ended), is_known)

@@ -17,7 +17,7 @@ from careless.writers import Writers
 from harness import Receiver
 
 ERROR = "error"
-KNOWN_DEAD_ENDS = ({"member-lost-disk", "learner"}, {"keys-deleted-and-compacted", "disk-with-snapshots"}, {"member-stopped", "another-cluster"},
+KNOWN_DEAD_ENDS = ({"member-lost-disk", "learner"}, {"member-stopped", "another-cluster"},
                    {"keys-deleted", "key-equals-prefix", "no-slashes"})
 
 

@@ -577,6 +577,38 @@ class Deletions(CtlCase):
                     self.undo(each)
                     self.assertEqual(len(self.contents()) - before, each["keys"] - each["recreated_keys"])
 
+    def test_a_compaction_inside_a_run(self) -> None:
+        keys = [f"/orders/{number}" for number in range(8)]
+        # The steps before and after the compaction. "." is a write of another client, and "+" creates the keys.
+        for before, after, restored, is_cut in (("+ 0 1 2 3 4", "5 6 7", 3, True), ("+ 0 1 2 3 4 5 6", "7", 1, True),
+                                                ("+ 0 1 2", " ".join(f"{'. ' * 15}{number}" for number in range(3, 8)), 5, True),
+                                                ("+", "all", 8, False), ("+", ". " * 11 + "0 1 2", 3, False), (".", "+ 0 1 2", 3, False)):
+            with self.subTest(before=before, after=after):
+                self.clear()
+                for step in (*before.split(), "compact", *after.split()):
+                    if step == "compact":
+                        self.call("kv/compaction", revision=self.call("kv/range", key=encoded("tick"))["header"]["revision"], physical=True)
+                    elif step in ".+":
+                        self.put(dict.fromkeys(keys if step == "+" else ["tick"], ""))
+                    else:
+                        self.delete_prefix("/orders/") if step == "all" else self.delete(keys[int(step)])
+                self.assertEqual(self.listed("/orders/")[0]["may_be_incomplete"], is_cut)
+                plan = json.loads(self.ctl("undelete", "/orders/", "--dry-run", "-w=json"))
+                self.assertEqual((len(plan["keys"]), plan["may_be_incomplete"]), (restored, is_cut))
+                for flag in ("--dry-run", "--yes"):
+                    self.assertEqual("may be missing" in self.ctl("undelete", "/orders/", flag).splitlines()[0], is_cut, flag)
+
+    def test_a_backup_closes_the_gap_in_a_run(self) -> None:
+        config = self.configure(directory=str(self.folder / "backups"))
+        values = {f"/orders/{number}": "paid" for number in range(6)}
+        self.put(values)
+        self.delete(*list(values)[:3])
+        self.type_commands(f"  etcd-monitor backup now {config}")
+        self.call("kv/compaction", revision=self.delete("/orders/3") - 1, physical=True)
+        self.delete("/orders/4", "/orders/5")
+        self.assertFalse(json.loads(self.ctl("undelete", "/orders/", config, "--yes", "-w=json"))["may_be_incomplete"])
+        self.assertEqual(self.contents(), values)
+
     def test_of_one_namespace(self) -> None:
         self.put(OTHERS | SHOP)
         self.delete(SECRET, "/registry/secrets/default/token", WIDGET)
@@ -958,12 +990,12 @@ class SavedHistory(CtlCase):
         self.assertEqual([each.stat().st_mode & 0o777 for each in (self.snapshots, file)], [0o700, 0o600])
         self.save_deletion("/a/3")
         self.ctl("undelete", "/typo", code=1)
-        self.ctl("undelete", "/a/1", says="unknown whether these keys had newer values")
+        self.ctl("undelete", "/a/1", "--yes", says="unknown whether these keys had newer values")
         self.ctl("undelete", "/a/", "--yes", says="2 separate deletions match")
         self.ctl("undelete", "/a/", "--yes", says="Restored 1 key")
         self.assertEqual(self.saved_files(), [file], "/b is still missing")
         shutil.copytree(self.snapshots, self.folder / "copied")
-        self.ctl("undelete", "/b")
+        self.ctl("undelete", "/b", "--yes")
         self.assertEqual(self.contents(), {key: key for key in ("/a/1", "/a/2", "/a/3", "/b")})
         self.assertEqual(self.saved_files(), [])
         lines = self.ctl("history", "/b", "-w=json", "--snapshot-dir=copied", says=file.name).splitlines()
@@ -997,7 +1029,7 @@ class SavedHistory(CtlCase):
     def test_the_old_value_of_another_key_stays(self) -> None:
         file = self.save_deletion("/a", "/b")
         self.put({"/b": "a default"})
-        self.ctl("undelete", "/a", says="not restored (1 key)")
+        self.ctl("undelete", "/a", "--yes", says="not restored (1 key)")
         self.ctl("history", "/b", f"--file={file}", says='"/b"')
 
     def test_restored_values_leave_the_file(self) -> None:
@@ -1025,7 +1057,7 @@ class SavedHistory(CtlCase):
         self.compact()
         self.ctl("undelete", "/k", config, code=1, says="set AGE_KEY_FILE")
         self.environment["AGE_KEY_FILE"] = str(key)
-        self.ctl("undelete", "/k", config)
+        self.ctl("undelete", "/k", config, "--yes")
         self.assertEqual((self.contents(), self.saved_files()), ({"/k": "a password"}, []))
 
     def test_a_revision_outlasts_a_compaction(self) -> None:
@@ -1050,6 +1082,26 @@ class SavedHistory(CtlCase):
         self.ctl("undelete", "/k", f"--rev={after}", code=1, says="has no keys")
         self.ctl("undelete", "/k", f"--rev={revision}")
         self.assertEqual(self.contents(), {"/k": "saved"})
+
+    def test_a_value_that_may_be_outdated_needs_consent(self) -> None:
+        self.save_deletion("/k")
+        self.put({"/k": "newer"})
+        self.delete("/k")
+        self.compact()
+        self.ctl("undelete", "/k", code=1)
+        self.assertEqual(self.contents(), {})
+        self.assertNotIn("history of the cluster", self.ctl("undelete", "/k", "--dry-run"))
+        self.assertTrue(json.loads(self.ctl("undelete", "/k", "--dry-run", "-w=json"))["may_be_outdated"])
+        self.assertIn("may be outdated", self.ctl("undelete", "/k", "--yes").splitlines()[0])
+        self.assertEqual(self.contents(), {"/k": "/k"})
+
+    def test_a_value_that_is_saved_up_to_the_compaction_needs_none(self) -> None:
+        self.put({"/k": "last"})
+        revision = self.delete("/k")
+        self.ctl("deletions", "/k")
+        self.call("kv/compaction", revision=revision, physical=True)
+        self.assertFalse(json.loads(self.ctl("undelete", "/k", "-w=json"))["may_be_outdated"])
+        self.assertEqual(self.contents(), {"/k": "last"})
 
     def test_a_deletion_after_a_gap_does_not_revive_an_outdated_value(self) -> None:
         for terminates in (False, True):
@@ -1094,7 +1146,7 @@ class SavedHistory(CtlCase):
         file = self.save_deletion("/a")
         self.save_deletion("/b")
         os.truncate(file, 5000)
-        self.ctl("undelete", "/b", says=f"not used: {file}")
+        self.ctl("undelete", "/b", "--yes", says=f"not used: {file}")
 
     def test_retention(self) -> None:
         file, users = self.save_deletion("/k"), self.snapshots / "undelete-notes.db"
@@ -1140,6 +1192,8 @@ class Excerpts(CtlCase):
             if step == 20:
                 self.compact()
         file = self.save()
+        for key in keys:
+            self.assertEqual(self.ctl("history", key, "-w=json"), self.ctl("history", key, "-w=json", file), key)
         for line in ("deletions /r/", "history /r/"):
             live, read = (re.findall(r'"(?:\w+_revision|\w*keys|created|overwritten|deleted|existing)":(?:\d+|\[.*?\])', self.ctl(*line.split(), "-w=json", *more))
                           for more in ([], [file]))
@@ -1148,7 +1202,7 @@ class Excerpts(CtlCase):
 
 
 class BusyCluster(CtlCase):
-    """An undo skips the revisions before the accident, and must restore the same as from a snapshot."""
+    """Whatever an undo skips, it must restore the same as from a snapshot."""
 
     flags = ["--unsafe-no-fsync"]
 
@@ -1184,21 +1238,56 @@ class BusyCluster(CtlCase):
         self.put({"/c/brief": "last"})
         self.delete("/a/k1", "/a/k2", "/b/k1", "/c/brief", "/d/k1")
         self.write_others(100)
-        for prefix, skips in (("/a/", True), ("/b/", False), ("/d/", True)):
-            self.compare_with_snapshot(prefix)
-            for words, expected in ((["undelete", "--dry-run"], skips), (["deletions"], skips), (["deletions", "--from=r1"], False)):
-                self.assertEqual("Not searched" in self.ctl(*words, prefix), expected, (words, prefix))
+        for word in ("/a/", "/b/", "/d/", "/d/k1"):
+            self.compare_with_snapshot(word)
         self.ctl("undelete", "/c/", "--yes")
         self.assertEqual(self.contents()["/c/brief"], "last")
         shutil.rmtree(self.snapshots)
-        for prefix in ("/a/", "/d/"):
-            self.ctl("deletions", prefix)
+        self.ctl("deletions", "/a/")
+        self.ctl("undelete", "/d/k1", "--dry-run")
         self.call("kv/compaction", revision=early)
         done = subprocess.run(self.command("deletions", "/d/", "--from=r1"), env=self.environment, capture_output=True, text=True, check=True)
         self.assertNotIn("is not used", done.stderr, "the saved file lacks the skipped version")
         self.compact()
-        self.ctl("undelete", "/a/", says="From the file that was saved")
+        self.ctl("undelete", "/a/", "--yes", says="From the file that was saved")
         self.assertEqual([self.contents()[key] for key in ("/a/k1", "/a/k2")], ["last", "first"])
+
+    def test_random_histories(self) -> None:
+        """Each prefix has a history of its own. Most of its keys live for only a few revisions."""
+        choose = random.Random(int(os.environ.get("SEED", 1)))
+        prefixes = [f"/h{number:02}/" for number in range(40)]
+        last: Dict[str, str] = {}
+        for step in range(300):
+            prefix = choose.choice(prefixes)
+            values = {f"{prefix}k{number:02}": f"{step}" for number in choose.sample(range(60), choose.randint(1, 4))}
+            self.put(values)
+            last |= values
+            self.write_others(choose.choice((0, 1, 8)))
+            if choose.random() < 0.2:
+                self.call("kv/deleterange", key=encoded(prefix), range_end=encoded(prefix[:-1] + "0"))
+            else:
+                self.delete(*choose.sample(list(values), choose.randint(1, len(values))))
+        for key in choose.sample(sorted(last.keys() - self.contents().keys()), 5):
+            self.ctl("undelete", key)
+            self.assertEqual(self.contents()[key], last[key])
+        for prefix in sorted({key[:5] for key in last.keys() - self.contents().keys()}):
+            # Without its slash, the word could be one key.
+            self.ctl("undelete", prefix[:choose.choice((4, 5))], "--yes")
+        self.assertEqual(self.contents(), last)
+
+    def test_the_history_of_a_key_does_not_watch(self) -> None:
+        def watches() -> List[str]:
+            with urllib.request.urlopen(f"{self.cluster.urls}/metrics", timeout=20) as page:
+                return re.findall(r'(?m)^grpc_server_started_total\{grpc_method="Watch".*', page.read().decode())
+        self.put({"/rare": "first"})
+        self.write_others()
+        self.delete("/rare")
+        self.put({"/rare": "second"})
+        before = watches()
+        self.assertTrue(before)
+        for key, versions in (("tick", 1101), ("/rare", 3)):
+            self.assertEqual(len(self.ctl("history", key, "-w=json").splitlines()), versions)
+        self.assertEqual(watches(), before)
 
     def test_a_revision_needs_no_earlier_changes(self) -> None:
         self.put(OTHERS | SHOP | {key: "first" for key in ("/e/k1", "/e/k2", "/f", "/f1")})

@@ -262,7 +262,7 @@ class DamagedLog(PastCase):
                     self.assertEqual(done.returncode, 1, done)
                     self.assertIn(says, done.stderr)
                     self.assertRegex(done.stderr, "Usable times|The change log covers")
-                self.ctl("undelete", "/gone/0", CONFIG, code=1, says="refused: a file that could not be read")
+                self.ctl("undelete", "/gone/0", CONFIG, code=1, says="refused: the values may be outdated; a file that could not be read")
         self.assertEqual(self.contents(), {"/k": "3"})
 
     def test_reads_only_the_segments_that_it_needs(self) -> None:

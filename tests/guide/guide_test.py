@@ -75,7 +75,7 @@ def demo(stage, reader):
     reader.read(eventually("etcd-monitor check", "m3 has been down", exit=1), 90)
     reader.show(page, "etcd-monitor demo start m3")
     reader.show(page, "etcd-monitor ctl del --prefix /shop/config/", Command("etcd-monitor ctl undelete /shop/config/", answers="y"),
-                Command("etcd-monitor ctl get /shop/config/currency", prints="EUR"), varies=[r"(Not searched: short-lived keys .*\n)?Write 3 keys"])
+                Command("etcd-monitor ctl get /shop/config/currency", prints="EUR"))
 
     before = reader.type("sleep 2; date -u +%FT%TZ; sleep 2").strip()
     reader.type("etcd-monitor ctl put /shop/config/currency USD; etcd-monitor ctl del /shop/config/free_shipping_from")

@@ -29,6 +29,7 @@ std::string deletions_json(const recovery::KeyHistory& history,
       json.key("name").null();
     }
     json.field("prefix", each.prefix).field("keys", each.keys);
+    json.field("may_be_incomplete", each.cut_at != 0);
     json.field("recreated_keys", each.keys - each.missing).key("resources").open('{');
     for (const auto& [resource, count] : each.resources) json.field(resource, count);
     json.close('}')
@@ -101,11 +102,14 @@ Task<Exit> list_deletions(CommandContext& context, const Request& request, Print
     // Without an argument, the command would bring back every key that was deleted since.
     if (all.empty() && !deleted.vanished.empty() && !search->target.word.empty()) {
       const auto& commands = history.commands;
-      printer.line(
-          fmt::format("This command restores the last saved values, which may be outdated:\n  {} "
-                      "undelete --rev={}{}{}{} {}",
-                      commands.ctl, deleted.vanished.rbegin()->first, commands.history_flag,
-                      commands.source_flags, commands.cluster_flag, search->target.argument()));
+      printer.line(reader.has_stalled_changes()
+                       ? "Choose: fix the change log and run this command again to get the last "
+                         "values, or restore older ones now:"
+                       : "This command restores the last saved values, which may be outdated:");
+      printer.line(fmt::format("  {} undelete --rev={}{}{}{} {}", commands.ctl,
+                               deleted.vanished.rbegin()->first, commands.history_flag,
+                               commands.source_flags, commands.cluster_flag,
+                               search->target.argument()));
     }
   }
   if (is_down) {

@@ -268,7 +268,6 @@ Task<Result<std::int64_t>> print_key_history(recovery::HistoryReader& reader,
   if (!done) co_return done.error();
   if (live == nullptr) co_return file ? file->log.compact_revision() : 0;
   print_live_versions(*live, target.word, lines);
-  if (live->failure) co_return *live->failure;
   co_return live->compact_revision;
 }
 

@@ -153,6 +153,9 @@ recovery::HistoryReader::Options reader_options(const Request& request) {
     if (done == 0 && total == 0) return progress->clear();
     (*progress)(done, total);
   };
+  options.on_search = [progress](std::int64_t done, std::int64_t total) {
+    progress->show_revisions(done, total);
+  };
   return options;
 }
 

@@ -192,15 +192,15 @@ void note_saved_values(const UndeleteSource& source, recovery::UndeletePlan& pla
   const auto& history = source.history;
   const auto& keys = source.selection.keys;
   std::map<const recovery::KeyHistory::Part*, std::size_t> counts;
-  bool may_be_stale = false;
   for (const auto& write : plan.writes) {
     const auto& part = history.part_of(write.entry.key);
     if (&part == &history.parts.back()) continue;
     ++counts[&part];
     const auto selected =
         std::ranges::lower_bound(keys, write.entry.key, {}, &recovery::Candidate::key);
-    if (selected != keys.end() && selected->key == write.entry.key)
-      may_be_stale |= selected_at(*selected, source.selection) <= history.end_of_gaps();
+    if (selected != keys.end() && selected->key == write.entry.key &&
+        part.file->log.revision() < history.newest().compact_revision())
+      plan.may_be_outdated |= selected_at(*selected, source.selection) <= history.end_of_gaps();
   }
   for (const auto& [part, count] : counts) {
     std::string kind = part->file->log.has_changes() ? "change log and the backup" : "backup";
@@ -213,10 +213,25 @@ void note_saved_values(const UndeleteSource& source, recovery::UndeletePlan& pla
       std::ranges::any_of(counts, [](const auto& each) { return each.first->is_partial; }))
     plan.notes.emplace_back(
         "A saved file has only the keys that an earlier command was asked for.");
-  if (!may_be_stale || source.has_unknown_deletion) return;
-  plan.notes.emplace_back(
-      "Part of the history since then was compacted, so it is unknown whether these keys had newer "
-      "values in between, or whether a restore replaced them.");
+  if (source.has_unknown_deletion) {
+    plan.may_be_outdated = !plan.writes.empty();
+  } else if (plan.may_be_outdated) {
+    plan.notes.emplace_back(
+        "Part of the history since then was compacted, so it is unknown whether these keys had "
+        "newer values in between, or whether a restore replaced them.");
+  }
+  if (plan.may_be_outdated)
+    plan.notes.emplace_back("Check the values, and decide whether your applications can use them.");
+}
+
+void note_cut(const UndeleteSource& source, recovery::UndeletePlan& plan) {
+  const auto revision = source.selection.cut_at;
+  if (revision == 0) return;
+  plan.may_be_incomplete = true;
+  plan.notes.insert(
+      plan.notes.begin(),
+      fmt::format("etcd has compacted revision {}, which may have been part of this deletion: {}.",
+                  revision, advice_for_older(source, revision)));
 }
 
 // Compacts only the history whose deleted values are saved.
@@ -288,10 +303,16 @@ std::vector<std::string> describe_undelete(const Request& request, const Undelet
       plan, request.arguments.empty() ? std::string() : request.arguments[0], stage);
   auto origin = source.introduction;
   const auto revision = source.selection.revision;
-  origin.push_back(revision == 0
-                       ? fmt::format("Source: the last values in {}.", source.title)
-                       : fmt::format("Source: revision {} in {}.", revision, source.title));
+  if (revision != 0) {
+    origin.push_back(fmt::format("Source: revision {} in {}.", revision, source.title));
+  } else if (plan.may_be_outdated) {
+    origin.emplace_back("Source: the last values that were saved.");
+  } else {
+    origin.push_back(fmt::format("Source: the last values in {}.", source.title));
+  }
   const bool is_done = stage == recovery::PlanStage::kResult;
+  if (const auto caveat = caveat_of(plan); !is_done && !caveat.empty())
+    origin.insert(origin.begin(), fmt::format("Warning: {}.", caveat));
   lines.insert(is_done ? lines.end() : lines.begin(), origin.begin(), origin.end());
   if (!is_done && !plan.pauses.empty()) lines.push_back(note_on_pauses(plan));
   // After a real run, they are part of the result.
@@ -314,14 +335,22 @@ bool has_unproven_values(const UndeleteSource& source) {
 }
 
 std::string note_on_unknown_deletion(const UndeleteSource& source, std::int64_t last_seen) {
+  std::string advice;
+  if (source.reader.has_stalled_changes()) {
+    advice = fmt::format(" The monitor may hold them, but {}.", source.reader.advice_for_older());
+  } else if (source.reader.has_stored_files()) {
+    advice =
+        " If the monitor is running and they were deleted less than a minute ago, wait for its "
+        "change log and run the command again.";
+  }
   return fmt::format(
       "Warning: etcd has compacted the deletion, so this is the same as undelete --rev={} and "
       "restores the last saved values. It is unknown whether the keys had newer ones.{}",
-      last_seen,
-      source.reader.has_stored_files()
-          ? " If the monitor is running and they were deleted less than a minute ago, wait for its "
-            "change log and run the command again."
-          : "");
+      last_seen, advice);
+}
+
+bool names_revision(const FlagValues& flags) {
+  return flags.is_set("deletion") || flags.number("rev") != 0;
 }
 
 // Empty: there is none.
@@ -336,7 +365,6 @@ std::string danger_of(const UndeleteSource& source, const CheckedPlan& checked) 
   add(checked.room.danger);
   if (source.reader.timeline() != nullptr)
     add("the values are from before a restore, which may have removed them on purpose");
-  if (source.has_unknown_deletion) add("the values may be outdated");
   if (has_unproven_values(source)) add(kUnprovenValues);
   if (!source.reader.is_complete() && depends_on_older_files(source))
     add("a file that could not be read may have newer values or deletions");
@@ -350,7 +378,11 @@ Task<Exit> write_undelete_plan(CommandContext& context, const Request& request,
   using Stage = recovery::PlanStage;
   auto& plan = checked.plan;
   const auto& flags = request.flags;
-  const auto danger = danger_of(source, checked);
+  const auto other_danger = danger_of(source, checked);
+  auto danger = other_danger;
+  // Whoever names a revision asks for its values, and not for the last ones.
+  if (plan.may_be_outdated && !names_revision(flags))
+    danger = kOutdatedValues + (danger.empty() ? "" : "; " + danger);
   const bool needs_answer = !plan.writes.empty() && !flags.on("yes") &&
                             (context.terminal().is_interactive() || !danger.empty());
   ChangePlan change;
@@ -379,7 +411,7 @@ Task<Exit> write_undelete_plan(CommandContext& context, const Request& request,
   auto details = add_outcome(plan, written, source.history);
   if (!needs_answer) {
     details = describe_undelete(request, source, plan, Stage::kResult);
-    if (!danger.empty()) details.push_back(fmt::format("Warning: {}.", danger));
+    if (!other_danger.empty()) details.push_back(fmt::format("Warning: {}.", other_danger));
   }
   auto exit = report_undelete(request, plan, written, details, printer);
   co_await recovery::remove_restored_values(context, source.reader, source.selection, plan);
@@ -394,6 +426,7 @@ Task<Exit> undelete_from(CommandContext& context, const Request& request,
   if (source.selection.keys.empty()) co_return nothing_selected(request, source);
   auto& plan = checked->plan;
   note_saved_values(source, plan);
+  note_cut(source, plan);
   if (const auto& doubts = source.reader.doubts(); has_unproven_values(source))
     plan.notes.insert(plan.notes.end(), doubts.begin(), doubts.end());
   const bool is_dry_run = request.flags.on("dry-run");
@@ -408,10 +441,6 @@ Task<Exit> undelete_from(CommandContext& context, const Request& request,
     co_return Exit{};
   }
   co_return co_await write_undelete_plan(context, request, source, *checked, printer);
-}
-
-bool names_revision(const FlagValues& flags) {
-  return flags.is_set("deletion") || flags.number("rev") != 0;
 }
 
 // For the user, a restore has deleted the keys that were written after its backup.

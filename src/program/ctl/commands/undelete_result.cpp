@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/go_text.hpp"
 #include "ctl/commands/arguments.hpp"
@@ -18,6 +19,13 @@ std::vector<std::string> warnings_about_releases(const recovery::UndeletePlan& p
   for (const auto& release : plan.releases)
     for (auto& line : release.lines()) lines.push_back(std::move(line));
   return lines;
+}
+
+std::string caveat_of(const recovery::UndeletePlan& plan) {
+  std::vector<std::string_view> clauses;
+  if (plan.may_be_incomplete) clauses.emplace_back("more keys may be missing");
+  if (plan.may_be_outdated) clauses.emplace_back(kOutdatedValues);
+  return fmt::to_string(fmt::join(clauses, " and "));
 }
 
 std::string undelete_json(const recovery::UndeletePlan& plan,
@@ -47,7 +55,8 @@ std::string undelete_json(const recovery::UndeletePlan& plan,
     json.open('{').field("key", each.key).field("revision", each.revision);
     json.field("command", each.command).close('}');
   }
-  json.close(']').list("notes", plan.notes).close('}');
+  json.close(']').field("may_be_incomplete", plan.may_be_incomplete);
+  json.field("may_be_outdated", plan.may_be_outdated).list("notes", plan.notes).close('}');
   return out;
 }
 
@@ -93,10 +102,12 @@ Exit report_undelete(const Request& request, const recovery::UndeletePlan& plan,
   if (is_json) {
     printer.line(undelete_json(plan, &written));
   } else {
+    const auto caveat = caveat_of(plan);
     printer.line(written.written.empty() && written.confirmed.empty()
                      ? std::string("Nothing was written.")
-                     : fmt::format("Restored {}. The cluster is at revision {}.",
-                                   recovery::key_count(written.written.size()), written.revision));
+                     : fmt::format("Restored {}{}{}. The cluster is at revision {}.",
+                                   recovery::key_count(written.written.size()),
+                                   caveat.empty() ? "" : ", but ", caveat, written.revision));
   }
   std::ignore = printer.flush();
   for (const auto& line : details) Terminal::note(line);

@@ -10,7 +10,12 @@
 
 namespace etcdmon::ctl {
 
+inline constexpr const char* kOutdatedValues = "the values may be outdated";
+
 std::vector<std::string> warnings_about_releases(const recovery::UndeletePlan& plan);
+
+/// What the first line must say: "more keys may be missing". Empty: nothing.
+std::string caveat_of(const recovery::UndeletePlan& plan);
 
 /// `written`: nullptr in a dry run.
 std::string undelete_json(const recovery::UndeletePlan& plan, const recovery::WrittenKeys* written);

@@ -13,8 +13,10 @@ void TransferProgress::show(std::string_view text) {
   const auto now = std::chrono::steady_clock::now();
   if (now - shown_ < std::chrono::milliseconds(200)) return;
   shown_ = now;
+  const bool is_shorter = any_ && text.size() < width_;
   any_ = true;
-  fmt::print(stderr, "\r{} ", text);
+  width_ = text.size();
+  fmt::print(stderr, "\r{}{} ", is_shorter ? "\x1b[K" : "", text);
 }
 
 void TransferProgress::operator()(std::uint64_t done, std::uint64_t total) {
@@ -24,6 +26,12 @@ void TransferProgress::operator()(std::uint64_t done, std::uint64_t total) {
 
 void TransferProgress::show_keys(std::int64_t done, std::int64_t total) {
   show(fmt::format("{} of {} keys", human_number(static_cast<double>(done)),
+                   human_number(static_cast<double>(total))));
+}
+
+void TransferProgress::show_revisions(std::int64_t done, std::int64_t total) {
+  if (std::chrono::steady_clock::now() - began_ < std::chrono::seconds(1)) return;
+  show(fmt::format("Searched {} of {} revisions", human_number(static_cast<double>(done)),
                    human_number(static_cast<double>(total))));
 }
 

@@ -5,6 +5,7 @@
 #include <bit>
 #include <charconv>
 #include <numeric>
+#include <optional>
 #include <tuple>
 #include <utility>
 
@@ -28,6 +29,9 @@ constexpr std::size_t kMaxListedKeys = 200'000;
 constexpr std::size_t kMaxLists = 1'000;
 // A watch reads all changes since its start while writes wait.
 constexpr std::int64_t kMaxWatchedNewKeys = 10'000;
+constexpr double kMaxWatchedBytes = 64e6;
+// Of the values that one request for the versions of a key should return.
+constexpr std::size_t kVersionBytesPerRequest = 1'000'000;
 // Fewer revisions are always counted.
 constexpr std::int64_t kFewCounts = 10'000;
 // One count in a transaction takes about as long as this much of a snapshot.
@@ -43,7 +47,70 @@ etcd::GetOptions count_of(etcd::KeyRange range, std::int64_t revision) {
   return {.range = std::move(range), .revision = revision, .count_only = true};
 }
 
+wire::KeyValue deletion_of(const std::string& key, std::int64_t revision) {
+  wire::KeyValue deletion;
+  deletion.set_key(key);
+  deletion.set_mod_revision(revision);
+  return deletion;
+}
+
+/// Follows one key from the newest revision backwards. A version tells since when the key was
+/// unchanged, but a missing key must be looked for at each revision.
+class VersionWalk {
+ public:
+  VersionWalk(std::string key, std::int64_t newest) : key_(std::move(key)), next_(newest) {}
+
+  /// The newest revision at which the key is not known yet.
+  std::int64_t next() const { return next_; }
+
+  /// Of consecutive revisions, since most keys either change all the time or hardly ever.
+  std::vector<etcd::GetOptions> plan_reads(std::int64_t oldest, std::size_t most) {
+    const auto values = std::max<std::size_t>(1, kVersionBytesPerRequest / (value_bytes_ + 1));
+    batch_ = std::min({2 * batch_, most, is_missing_ ? most : values});
+    answered_ = next_ + 1;
+    std::vector<etcd::GetOptions> reads;
+    for (auto revision = next_; revision >= oldest && reads.size() < batch_; --revision)
+      reads.push_back({.range = {key_}, .revision = revision, .count_only = is_missing_});
+    return reads;
+  }
+
+  /// Takes the response to each of those reads, and returns the change that it reveals.
+  std::optional<wire::KeyValue> take(wire::RangeResponse& response) {
+    if (--answered_ != next_) return std::nullopt;
+    if (response.count() == 0) {
+      is_missing_ = true;
+      --next_;
+      return std::nullopt;
+    }
+    if (is_missing_) {
+      is_missing_ = false;
+      batch_ = 1;
+      return deletion_of(key_, next_ + 1);
+    }
+    if (response.kvs().empty()) return std::nullopt;
+    auto kv = std::move(*response.mutable_kvs(0));
+    next_ = kv.mod_revision() - 1;
+    value_bytes_ = kv.value().size();
+    return kv;
+  }
+
+ private:
+  std::string key_;
+  std::int64_t next_;
+  std::int64_t answered_ = 0;  ///< the revision of the last response
+  bool is_missing_ = false;    ///< at the revision after `next_`
+  std::size_t batch_ = 1;
+  std::size_t value_bytes_ = 0;  ///< of the last version
+};
+
 }  // namespace
+
+bool WatchBacklog::is_too_large() const {
+  if (revisions > etcd::kMaxWatchBacklog) return true;
+  const auto share =
+      static_cast<double>(revisions) / static_cast<double>(revisions + older_versions);
+  return share * static_cast<double>(database_bytes) > kMaxWatchedBytes;
+}
 
 Error snapshot_costs_less() {
   return {ErrorCode::kResourceExhausted, "a snapshot costs less than reading these keys"};
@@ -72,10 +139,10 @@ std::vector<std::int64_t> sampled_revisions(std::int64_t oldest, std::int64_t ne
   return samples;
 }
 
-bool PastKeys::can_count(std::int64_t database_bytes) const {
-  const auto cost = (revision_ - start()) * (options_.has_transactions ? 1 : kCostOfSeparateCount);
+bool PastKeys::can_afford(std::int64_t reads) const {
+  const auto cost = reads * (options_.has_transactions ? 1 : kCostOfSeparateCount);
   return options_.is_only_way ||
-         cost <= std::max(kFewCounts, database_bytes / kSnapshotBytesPerCount);
+         cost <= std::max(kFewCounts, database_bytes_ / kSnapshotBytesPerCount);
 }
 
 Task<Result<wire::RangeResponse>> PastKeys::get(etcd::GetOptions options) {
@@ -217,6 +284,7 @@ Task<Result<std::vector<std::int64_t>>> PastKeys::count_at(
       reads.push_back(count_of(range, revisions[i]));
     const auto done = co_await get_each(reads, collect);
     if (!done) co_return done.error();
+    if (options_.on_progress) options_.on_progress(std::ssize(counts), std::ssize(revisions));
   }
   co_return counts;
 }
@@ -306,25 +374,43 @@ Task<Result<void>> PastKeys::add_changes_of(etcd::KeyRange range) {
         puts.push_back({.range = {key}, .revision = changed});
     for (const auto& each : *before) {
       if (after->contains(each.first)) continue;
-      wire::KeyValue deletion;
-      deletion.set_key(each.first);
-      deletion.set_mod_revision(changed);
-      if (auto added = add(std::move(deletion)); !added) co_return added;
+      if (auto added = add(deletion_of(each.first, changed)); !added) co_return added;
     }
     after = std::move(before);
   }
   co_return co_await add_each(puts);
 }
 
+Task<Result<void>> PastKeys::add_versions_of(std::string key) {
+  VersionWalk walk(std::move(key), revision_);
+  const ResponseVisitor collect = [&](wire::RangeResponse& response) {
+    auto change = walk.take(response);
+    return change ? add(*std::move(change)) : Result<void>();
+  };
+  for (std::int64_t sent = 0; walk.next() >= start();) {
+    if (!can_afford(sent)) co_return snapshot_costs_less();
+    const auto reads = walk.plan_reads(start(), reads_per_request_);
+    const auto done = co_await get_each(reads, collect);
+    if (!done) co_return done;
+    sent += std::ssize(reads);
+    if (options_.on_progress)
+      options_.on_progress(revision_ - std::max(start(), walk.next()), revision_ - start());
+  }
+  co_return Result<void>{};
+}
+
 // Each revision has an event, so the watch is complete without a progress notification.
 Task<Result<void>> PastKeys::add_all_changes() {
   if (start() == revision_) co_return Result<void>{};
   // Without a compaction, the changes are the whole database.
-  if ((start() == 1 && !options_.is_only_way) || revision_ - start() > etcd::kMaxWatchBacklog)
-    co_return snapshot_costs_less();
+  if (start() == 1 && !options_.is_only_way) co_return snapshot_costs_less();
   const auto all = etcd::KeyRange::all();
   const auto before = co_await count(all, start());
   if (!before) co_return before.error();
+  const WatchBacklog backlog{.revisions = revision_ - start(),
+                             .older_versions = *before + start() - oldest_,
+                             .database_bytes = database_bytes_};
+  if (backlog.is_too_large()) co_return snapshot_costs_less();
   const auto now = co_await count(all, revision_);
   if (!now) co_return now.error();
   if (*now - *before > kMaxWatchedNewKeys) co_return snapshot_costs_less();

@@ -21,6 +21,9 @@
 
 namespace etcdmon::recovery {
 
+/// All commands that look into the past read the cluster through this class, so its limits protect
+/// etcd from each of them.
+///
 /// Threads:  the loop only.
 /// Lifetime: the connections must outlive it.
 /// Errors:   kResourceExhausted: a snapshot costs less; kOutOfRange: etcd has compacted meanwhile;
@@ -31,6 +34,8 @@ class PastKeys {
     std::string any_key{};          ///< one that the user may read
     bool has_transactions = false;  ///< see is_read_only_txn_safe()
     bool is_only_way = false;       ///< the user may not take a snapshot, whatever that would save
+    /// While it goes through the revisions. May be empty.
+    std::function<void(std::int64_t done, std::int64_t total)> on_progress{};
   };
 
   PastKeys(etcd::MemberConnections& cluster, Options options)
@@ -46,8 +51,10 @@ class PastKeys {
   void skip_until(std::int64_t revision) { skipped_until_ = revision; }
   /// Makes it both start() and revision(), so that there are no changes to collect.
   void limit_to(std::int64_t revision) { skipped_until_ = revision_ = revision; }
+  /// What a snapshot would cost. Without it, the database counts as empty.
+  void set_database_bytes(std::int64_t bytes) { database_bytes_ = bytes; }
   /// Whether counting keys at each revision after start() costs less than a snapshot.
-  bool can_count(std::int64_t database_bytes) const;
+  bool can_count() const { return can_afford(revision_ - start()); }
 
   // These do not collect what they read.
   Task<Result<wire::RangeResponse>> get(etcd::GetOptions options);
@@ -56,8 +63,8 @@ class PastKeys {
   using ResponseVisitor = std::function<Result<void>(wire::RangeResponse&)>;
   Task<Result<void>> get_each(const std::vector<etcd::GetOptions>& reads,
                               const ResponseVisitor& visit);
-  /// A revision up to which no key of `range` was deleted; revision(): none was deleted at all. It
-  /// sees only the keys that exist at one of sampled_revisions().
+  /// A revision before the deletions in `range`; revision(): none was seen. It sees only the keys
+  /// that exist at one of sampled_revisions(), so it is a guess that the caller must prove.
   /// Cost: a count of the range for each sample, and its keys for each sample that shows a
   /// deletion.
   Task<Result<std::int64_t>> find_quiet_revision(etcd::KeyRange range);
@@ -71,8 +78,10 @@ class PastKeys {
   /// Cost: a count of the range for each revision, its keys for each revision that changed it, and
   /// the new values.
   Task<Result<void>> add_changes_of(etcd::KeyRange range);
-  /// The changes of all keys after start(). Cost: one watch, of at most kMaxWatchBacklog
-  /// revisions.
+  /// The version of `key` at start(), and its changes since. Writes do not wait for it either.
+  /// Cost: at most one read of the key for each revision, and few while the key is unchanged.
+  Task<Result<void>> add_versions_of(std::string key);
+  /// The changes of all keys after start(). Cost: one watch, if WatchBacklog allows it.
   Task<Result<void>> add_all_changes();
 
   /// In the order in which they were added. Lifetime: views of this object.
@@ -85,6 +94,7 @@ class PastKeys {
   };
   using ListedKeys = std::map<std::string, KeyRevisions>;
 
+  bool can_afford(std::int64_t reads) const;
   Task<Result<bool>> is_compacted(std::int64_t revision);
   Task<Result<std::size_t>> get_in_transaction(std::span<const etcd::GetOptions> reads,
                                                const ResponseVisitor& visit);
@@ -99,10 +109,21 @@ class PastKeys {
   std::int64_t revision_ = 0;
   std::int64_t oldest_ = 1;
   std::int64_t skipped_until_ = 0;
+  std::int64_t database_bytes_ = 0;
   std::size_t reads_per_request_ = 128;  ///< the default of etcd's --max-txn-ops
   std::deque<wire::KeyValue> kvs_;
   std::vector<snapshot::KeyEntry> entries_;
   std::size_t bytes_ = 0;
+};
+
+/// What etcd reads for a watch from a past revision, while writes wait.
+struct WatchBacklog {
+  std::int64_t revisions = 0;
+  std::int64_t older_versions = 0;  ///< the other versions of keys in the database
+  std::int64_t database_bytes = 0;
+
+  /// etcd does not tell the size of the changes, so they are assumed to be as large as the rest.
+  bool is_too_large() const;
 };
 
 /// The error with which reading single keys is given up.

@@ -37,10 +37,12 @@ constexpr std::int64_t kFewKeys = 10'000;
 constexpr std::int64_t kFewRevisions = 1'000;
 constexpr std::size_t kMaxResources = 2'000;
 
+using HistoryExtent = ClusterHistoryOptions::Extent;
+
 enum class ExcerptMethod : std::uint8_t {
-  kRecent,   ///< may skip the changes before the deletions
+  kQuick,    ///< may skip the changes that the options do not need
   kCheap,    ///< gives up if a snapshot costs less
-  kOnlyWay,  ///< for a user who may not take a snapshot
+  kOnlyWay,  ///< a snapshot is not allowed, or does not fit on the disk
 };
 
 // Empty: unknown. Some releases of etcd tell only root.
@@ -54,15 +56,19 @@ Task<wire::StatusResponse> read_status(etcd::MemberConnections& cluster) {
 class ExcerptReader {
  public:
   /// `before`: the status of a member, from before any other read.
-  ExcerptReader(etcd::MemberConnections& cluster, const KeyScope& scope, ExcerptMethod method,
-                const wire::StatusResponse& before)
+  ExcerptReader(etcd::MemberConnections& cluster, const ClusterHistoryOptions& options,
+                ExcerptMethod method, const wire::StatusResponse& before)
       : cluster_(cluster),
-        scope_(scope),
+        options_(options),
+        scope_(options.scope),
         method_(method),
         min_raft_index_(static_cast<std::int64_t>(before.raft_applied_index())),
-        past_(cluster, {.any_key = scope.any_key(),
+        past_(cluster, {.any_key = scope_.any_key(),
                         .has_transactions = is_read_only_txn_safe(before.version()),
-                        .is_only_way = method == ExcerptMethod::kOnlyWay}) {}
+                        .is_only_way = method == ExcerptMethod::kOnlyWay,
+                        .on_progress = options.on_search}) {
+    past_.set_database_bytes(before.db_size_in_use());
+  }
 
   bool has_skipped() const { return past_.start() > past_.oldest(); }
 
@@ -73,26 +79,20 @@ class ExcerptReader {
       co_return Error{ErrorCode::kOutOfRange, "the cluster does not have that revision"};
     past_.limit_to(revision);
     done = co_await find_roots();
-    if (done) done = co_await add_scope(0);
+    if (done) done = co_await add_scope();
     if (!done) co_return done.error();
     co_return finish({.revision = revision, .compact_revision = revision});
   }
 
-  /// `since`: see ClusterHistoryOptions.
-  Task<Result<SharedDatabase>> read(std::int64_t since = 0) {
+  Task<Result<SharedDatabase>> read() {
     auto done = co_await past_.find_revisions();
     if (!done) co_return done.error();
     const auto after = co_await read_status(cluster_);
-    done = co_await find_roots();
-    if (done && method_ == ExcerptMethod::kRecent) done = co_await skip_old_changes();
-    if (done && since != 0) done = co_await skip_changes_until(since);
-    const bool seemed_plain = may_be_plain();
-    if (done) done = co_await add_scope(after.db_size());
-    // The start was chosen without regard to an API server that only the keys have revealed.
-    if (done && has_skipped() &&
-        (seemed_plain != may_be_plain() || starts_inside_cascade(past_, scope_, roots_)))
-      done = snapshot_costs_less();
-    if (done) done = co_await add_identifying_keys();
+    if (options_.extent == HistoryExtent::kOneKey) {
+      done = co_await past_.add_versions_of(scope_.word);
+    } else {
+      done = co_await add_history_of_scope();
+    }
     if (!done) co_return done.error();
     const bool is_current = after.header().revision() >= past_.revision();
     co_return finish(
@@ -104,8 +104,27 @@ class ExcerptReader {
   }
 
  private:
+  Task<Result<void>> add_history_of_scope() {
+    auto done = co_await find_roots();
+    if (method_ == ExcerptMethod::kQuick) {
+      if (done && options_.extent == HistoryExtent::kLastDeletion)
+        done = co_await skip_old_changes();
+      if (done && options_.since != 0) done = co_await skip_changes_until(options_.since);
+    }
+    const bool seemed_plain = may_be_plain();
+    if (done) done = co_await add_scope();
+    // The start was chosen without regard to an API server that only the keys have revealed.
+    if (done && has_skipped() &&
+        (seemed_plain != may_be_plain() || starts_inside_cascade(past_, scope_, roots_)))
+      done = snapshot_costs_less();
+    if (done) done = co_await add_identifying_keys();
+    co_return done;
+  }
+
   Task<Result<void>> skip_old_changes() {
-    if (past_.revision() - past_.oldest() <= kFewRevisions) co_return Result<void>{};
+    // Any skipped revision may have deleted a key of a prefix or a resource.
+    const bool is_several = scope_.is_prefix || (!scope_.resource.empty() && scope_.name.empty());
+    if (is_several || past_.revision() - past_.oldest() <= kFewRevisions) co_return Result<void>{};
     const auto start = co_await find_recent_start(past_, scope_, roots_);
     if (start) past_.skip_until(*start);
     if (!start && start.error().code != ErrorCode::kResourceExhausted) co_return start.error();
@@ -131,11 +150,11 @@ class ExcerptReader {
     return {.range = std::move(range), .revision = past_.start()};
   }
 
-  Task<Result<void>> add_scope(std::int64_t database_bytes) {
+  Task<Result<void>> add_scope() {
     Result<void> done;
     if (!scope_.word.empty()) done = co_await add_oldest_keys_with_word();
     if (!done) co_return done;
-    if (may_be_plain() && past_.can_count(database_bytes)) {
+    if (may_be_plain() && past_.can_count()) {
       auto range = etcd::KeyRange::prefix(scope_.word);
       done = co_await past_.add_changes_of(std::move(range));
       if (!done && done.error().code != ErrorCode::kResourceExhausted) co_return done;
@@ -317,6 +336,7 @@ class ExcerptReader {
   }
 
   etcd::MemberConnections& cluster_;
+  const ClusterHistoryOptions& options_;
   const KeyScope& scope_;
   ExcerptMethod method_;
   std::int64_t min_raft_index_;
@@ -326,15 +346,16 @@ class ExcerptReader {
   bool has_usual_root_ = false;
 };
 
-Task<Result<SharedDatabase>> read_excerpt(etcd::MemberConnections& cluster, const KeyScope& scope,
-                                          ExcerptMethod method, std::int64_t since = 0) {
+Task<Result<SharedDatabase>> read_excerpt(etcd::MemberConnections& cluster,
+                                          const ClusterHistoryOptions& options,
+                                          ExcerptMethod method) {
   const auto status = co_await read_status(cluster);
   {
-    ExcerptReader reader(cluster, scope, method, status);
-    auto excerpt = co_await reader.read(since);
+    ExcerptReader reader(cluster, options, method, status);
+    auto excerpt = co_await reader.read();
     if (excerpt || !reader.has_skipped()) co_return excerpt;
   }
-  ExcerptReader whole(cluster, scope, ExcerptMethod::kCheap, status);
+  ExcerptReader whole(cluster, options, ExcerptMethod::kCheap, status);
   co_return co_await whole.read();
 }
 
@@ -382,13 +403,14 @@ Task<Result<SharedDatabase>> read_whole_snapshot(etcd::MemberConnections& cluste
 Task<Result<SharedDatabase>> read_cluster_history(etcd::MemberConnections& cluster,
                                                   ClusterHistoryOptions options) {
   if (!options.scope.is_all()) {
-    const auto method = options.only_recent ? ExcerptMethod::kRecent : ExcerptMethod::kCheap;
-    auto excerpt = co_await read_excerpt(cluster, options.scope, method, options.since);
+    auto excerpt = co_await read_excerpt(cluster, options, ExcerptMethod::kQuick);
     if (excerpt) co_return excerpt;
   }
   auto whole = co_await read_whole_snapshot(cluster, options);
-  if (!whole && whole.error().code == ErrorCode::kPermissionDenied && !options.scope.is_all()) {
-    auto excerpt = co_await read_excerpt(cluster, options.scope, ExcerptMethod::kOnlyWay);
+  const bool is_impossible = !whole && (whole.error().code == ErrorCode::kPermissionDenied ||
+                                        whole.error().code == ErrorCode::kResourceExhausted);
+  if (is_impossible && !options.scope.is_all()) {
+    auto excerpt = co_await read_excerpt(cluster, options, ExcerptMethod::kOnlyWay);
     if (excerpt) co_return excerpt;
   }
   if (!whole) co_return history_failure(whole.error());
@@ -401,7 +423,8 @@ Task<Result<SharedDatabase>> read_state_of_scope(etcd::MemberConnections& cluste
                                                  const KeyScope& scope, std::int64_t revision) {
   if (scope.is_all()) co_return snapshot_costs_less();
   const auto status = co_await read_status(cluster);
-  ExcerptReader reader(cluster, scope, ExcerptMethod::kCheap, status);
+  const ClusterHistoryOptions options{.scope = scope};
+  ExcerptReader reader(cluster, options, ExcerptMethod::kCheap, status);
   co_return co_await reader.read_state(revision);
 }
 

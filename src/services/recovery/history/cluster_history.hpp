@@ -13,16 +13,24 @@
 namespace etcdmon::recovery {
 
 struct ClusterHistoryOptions {
+  enum class Extent : std::uint8_t {
+    kScope,
+    /// The changes before the last deletion of one key or object may be skipped: see
+    /// find_recent_start(). The facts of the result say whether they were.
+    kLastDeletion,
+    kOneKey,  ///< only the key `scope.word`, which needs only the permission to read that key
+  };
+
   KeyScope scope{};
-  /// The changes before the deletions in the scope may be skipped: see find_recent_start(). The
-  /// facts of the result say whether they were.
-  bool only_recent = false;
+  Extent extent = Extent::kScope;
   std::int64_t since = 0;             ///< the changes up to this revision may be skipped too
   std::int64_t min_revision = 0;      ///< a snapshot that ends earlier is an error
   std::filesystem::path directory{};  ///< for a snapshot; if it is not usable, the temporary one
   std::uint64_t min_free_space = 0;   ///< see SpaceRequest
   /// While a snapshot is received; with 0 and 0 afterwards. May be empty.
   std::function<void(std::uint64_t done, std::uint64_t total)> on_progress{};
+  /// While revisions are searched. May be empty.
+  std::function<void(std::int64_t done, std::int64_t total)> on_search{};
 };
 
 /// The result has every version of the keys in the scope that etcd has not compacted. For

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <numeric>
+#include <set>
 #include <utility>
 
 #include "base/key_prefix.hpp"
@@ -20,6 +21,24 @@ constexpr std::chrono::minutes kRoutineAfter{2};
 std::string_view shared_prefix(std::string_view a, std::string_view b) {
   if (b.starts_with(a)) return a;
   return a.substr(0, static_cast<std::size_t>(std::ranges::mismatch(a, b).in1 - a.begin()));
+}
+
+// How many revisions may lie between two deletes of a run that has the one at `first`. On a busy
+// cluster, the writes of other clients separate them.
+std::int64_t reach_of_run(const std::set<std::int64_t>& deletes, std::int64_t first) {
+  constexpr std::size_t kFewestSteps = 3;
+  constexpr std::size_t kMostSteps = 20;
+  constexpr std::int64_t kLongestUsualStep = 100;
+  constexpr std::int64_t kLongestToUsual = 8;
+  std::vector<std::int64_t> steps;
+  for (auto next = deletes.upper_bound(first); next != deletes.end() && steps.size() < kMostSteps;
+       ++next)
+    steps.push_back(*next - std::exchange(first, *next));
+  if (steps.size() < kFewestSteps) return Deletion::kMaxDistance;
+  std::ranges::sort(steps);
+  const auto usual = steps[steps.size() / 2];
+  if (usual > kLongestUsualStep) return Deletion::kMaxDistance;
+  return std::max(Deletion::kMaxDistance, kLongestToUsual * usual);
 }
 
 /// Assigns deleted keys to deletions. Where times are vague, deletes are rather joined: once the
@@ -63,6 +82,7 @@ class DeletionGrouping {
           exact_times_.emplace(key.began, *time);
       }
       found_.keys.push_back(key);
+      created_.push_back(each.versions.empty() ? 0 : each.versions.front().create_revision);
     }
     if (all.back().exists()) add_existing(all.back().versions);
   }
@@ -85,6 +105,33 @@ class DeletionGrouping {
       const auto index = joined[static_cast<std::size_t>(key.deletion)];
       key.deletion = static_cast<std::int32_t>(index);
       count(key, found_.deletions[index]);
+    }
+  }
+
+  /// Call it after finish(). Finds the deletions that compacted revisions may have continued.
+  void mark_cuts(const KeyHistory& history) {
+    std::vector<std::int64_t> oldest_keys(found_.deletions.size(), kAllRevisions.last);
+    std::set<std::int64_t> requests;
+    for (std::size_t i = 0; i < found_.keys.size(); ++i) {
+      const auto& key = found_.keys[i];
+      if (key.deletion == Candidate::kNoDeletion) continue;
+      auto& oldest = oldest_keys[static_cast<std::size_t>(key.deletion)];
+      oldest = std::min(oldest, created_[i]);
+      requests.insert(key.began);
+    }
+    for (std::size_t i = 0; i < found_.deletions.size(); ++i) {
+      auto& each = found_.deletions[i];
+      // A cascade is known from its beginning, and one request for a range is not a run.
+      if (each.cascade || (each.first == each.last && bulk_prefixes_.contains(each.first)))
+        continue;
+      const auto reach = reach_of_run(requests, each.first);
+      const auto unknown = history.unknown_before(each.first);
+      // A run that began earlier would not have only keys that were created since.
+      if (unknown > 0 && oldest_keys[i] <= unknown && may_be_one_run(unknown, each.first, reach))
+        each.cut_at = unknown;
+      const auto gap = found_.vanished.lower_bound(each.last);
+      if (gap != found_.vanished.end() && may_be_one_run(each.last, gap->first + 1, reach))
+        each.cut_at = gap->first + 1;
     }
   }
 
@@ -151,11 +198,13 @@ class DeletionGrouping {
     return {false, path.name_space.empty() ? path_prefix(key.key, "", 1) : path.name_space};
   }
 
-  bool continues(const Run& run, std::int64_t revision) const {
-    const auto before = time_of(run.last);
-    const auto after = time_of(revision);
+  // For deletes at these revisions. `reach`: how many revisions apart they may be.
+  bool may_be_one_run(std::int64_t earlier, std::int64_t later,
+                      std::int64_t reach = Deletion::kMaxDistance) const {
+    const auto before = time_of(earlier);
+    const auto after = time_of(later);
     if (may_follow_within(before, after, kMaxPauseInAccident)) return true;
-    if (revision - run.last > Deletion::kMaxDistance) return false;
+    if (later - earlier > reach) return false;
     return !before || !after || after->earliest - before->latest <= kMaxPauseInDeletion;
   }
 
@@ -193,7 +242,7 @@ class DeletionGrouping {
       }
     }
     auto& run = runs_[place_of(key)];
-    if (run.last == 0 || !continues(run, key.began) || repeats_a_key(batch, run.deletion))
+    if (run.last == 0 || !may_be_one_run(run.last, key.began) || repeats_a_key(batch, run.deletion))
       run.deletion = begin_deletion(key.began);
     run.last = key.began;
     return run.deletion;
@@ -244,6 +293,7 @@ class DeletionGrouping {
   std::map<std::int64_t, WallTime> exact_times_;
   std::map<Place, Run> runs_;
   std::vector<Extent> extents_;
+  std::vector<std::int64_t> created_;  ///< the revision of each of the found keys; 0: unknown
   std::map<std::string, std::size_t> by_uid_;
 };
 
@@ -267,6 +317,7 @@ Result<DeletedKeys> DeletedKeys::find(const KeyHistory& history, const KeyTarget
   grouping.finish();
   for (const auto& part : history.parts)
     if (part.is_excerpt) found.vanished.erase(part.file->log.revision());
+  if (target.match != KeyTarget::Match::kKey) grouping.mark_cuts(history);
   return found;
 }
 

@@ -26,6 +26,8 @@ struct Deletion {
   std::size_t keys = 0;
   std::size_t missing = 0;   ///< keys that were never created again
   std::size_t restored = 0;  ///< keys that were created again with the same value
+  /// A compacted revision that may have been part of it, so that keys are missing; 0: none.
+  std::int64_t cut_at = 0;
   std::map<std::string, std::size_t> resources{};
   std::string_view prefix{};      ///< of all keys
   std::string_view name_space{};  ///< of all keys; empty: none

@@ -10,7 +10,6 @@
 #include "base/time_text.hpp"
 #include "base/units.hpp"
 #include "etcd/kv.hpp"
-#include "recovery/history/cluster_history.hpp"
 #include "recovery/history/timeline_text.hpp"
 #include "wire/rpc.pb.h"
 
@@ -88,7 +87,7 @@ Inventory HistoryReader::inventory() const {
   if (options_.timeline) known.origin = Inventory::Origin::kEarlierTimeline;
   if (options_.file) known.origin = Inventory::Origin::kFile;
   if (cluster_.file) known.skipped_until = facts_of(cluster_.file->log.base()).skipped_until;
-  if (cluster_.versions) known.watched_from = cluster_.versions->first_revision();
+  if (cluster_.versions) known.versions_from = cluster_.versions->first_revision();
   for (const auto& part : history_->parts) {
     const auto& log = part.file->log;
     known.parts.push_back({log.compact_revision(), log.revision(), log.base().revision(),
@@ -145,7 +144,7 @@ Result<SharedHistory> HistoryReader::read_files(const Need& need) {
 Task<Result<void>> HistoryReader::ask_cluster(const Read& read, const Need& need) {
   Result<void> done;
   if (read.source == Read::Source::kSample) co_return co_await sample_cluster(read.keys);
-  if (read.source == Read::Source::kKeyWatch) co_return co_await watch_key(need.key);
+  if (read.source == Read::Source::kKeyVersions) co_return co_await read_key_versions(need.key);
   if (read.source == Read::Source::kProbe) {
     const auto now = co_await read_any_key();
     cluster_.contact = Inventory::Contact::kReachable;
@@ -209,7 +208,7 @@ Result<void> HistoryReader::read_file(Read& read, const Need& need) {
     case kTimes:  // only the caller knows the revisions of its deletions
     case kProbe:
     case kSample:
-    case kKeyWatch:
+    case kKeyVersions:
     case kClusterState:
     case kRecentCluster:
     case kCluster:
@@ -271,8 +270,23 @@ Task<Result<void>> HistoryReader::sample_cluster(etcd::KeyRange own) {
   co_return Result<void>{};
 }
 
-Task<Result<void>> HistoryReader::watch_key(std::string key) {
-  auto versions = co_await watch_versions(connections_, std::move(key));
+ClusterHistoryOptions HistoryReader::cluster_options(std::int64_t min_revision) const {
+  return {.scope = options_.scope,
+          .min_revision = min_revision,
+          .directory = options_.saved_directory,
+          .min_free_space = monitor_.storage_policy().min_free_space,
+          .on_progress = options_.on_progress,
+          .on_search = options_.on_search};
+}
+
+Task<Result<void>> HistoryReader::read_key_versions(std::string key) {
+  auto wanted = cluster_options(cluster_.revision);
+  wanted.scope = {.word = key};
+  wanted.extent = ClusterHistoryOptions::Extent::kOneKey;
+  const auto file = co_await read_cluster_history(connections_, std::move(wanted));
+  clear_progress();
+  if (!file) co_return file.error();
+  auto versions = LiveVersions::of((*file)->log, key);
   if (!versions) co_return versions.error();
   cluster_.compact_revision = versions->compact_revision;
   cluster_.versions = *std::move(versions);
@@ -297,14 +311,12 @@ Task<Result<void>> HistoryReader::read_cluster(const Read& read) {
   const auto now = co_await read_any_key();
   if (!now && now.error().code != ErrorCode::kPermissionDenied) co_return now.error();
   if (!now) co_return history_failure(now.error());
-  ClusterHistoryOptions wanted{.scope = options_.scope,
-                               .only_recent = read.source == Read::Source::kRecentCluster,
-                               .since = read.revisions.first,
-                               .min_revision = now->header().revision(),
-                               .directory = options_.saved_directory,
-                               .min_free_space = monitor_.storage_policy().min_free_space,
-                               .on_progress = options_.on_progress};
+  auto wanted = cluster_options(now->header().revision());
+  wanted.since = read.revisions.first;
+  if (read.source == Read::Source::kRecentCluster)
+    wanted.extent = ClusterHistoryOptions::Extent::kLastDeletion;
   const auto file = co_await read_cluster_history(connections_, std::move(wanted));
+  clear_progress();
   if (!file) co_return file.error();
   const auto id = now->header().cluster_id();
   const auto& log = (*file)->log;
@@ -357,6 +369,7 @@ Result<void> HistoryReader::list_stored(Listing listing) {
   if (backup::age_key_file().empty() && std::ranges::any_of((*files)->backups, is_encrypted))
     stored_.is_accessible = false;
   stored_.segment_interval = (*files)->segment_interval;
+  stored_.stall = (*files)->stall;
   stored_.has_unread_records = (*files)->has_unread_records;
   const Notes problem = [this](std::string_view clause) { report_problem(clause); };
   const Notes doubt = [this](std::string_view sentences) {
@@ -516,6 +529,10 @@ std::optional<RevisionRange> HistoryReader::awaited_revisions() const {
   return inventory().unstored();
 }
 
+bool HistoryReader::has_stalled_changes() const {
+  return stored_.stall && stored_.stall->unstored_revision != 0 && inventory().unstored();
+}
+
 std::vector<std::string> HistoryReader::describe_coverage() const {
   std::vector<std::string> lines;
   if (!stored_.log) return lines;
@@ -532,7 +549,10 @@ std::vector<std::string> HistoryReader::describe_coverage() const {
           fmt::format("It has a gap until {}, because {}.", to_rfc3339(gap.until), gap.why));
     }
   }
-  if (coverage.open_gap) {
+  if (has_stalled_changes()) {
+    lines.push_back(
+        fmt::format("The monitor cannot store its newest changes: {}.", stored_.stall->why));
+  } else if (coverage.open_gap) {
     lines.push_back(
         fmt::format("It continues only with the next backup, because {}.", coverage.open_gap->why));
   } else if (const auto awaited = awaited_revisions(); awaited && !lines.empty()) {
@@ -553,6 +573,9 @@ std::string HistoryReader::advice_for_older(std::int64_t revision) const {
     return "some of the monitor's files cannot be read";
   if (stored_.has_skipped_backups)
     return "the change log and the backups that were searched do not have it either";
+  if (has_stalled_changes() && revision >= inventory().unstored()->first)
+    return fmt::format("the change log has stalled ({}). Fix that, and run the command again",
+                       stored_.stall->why);
   const auto awaited = awaited_revisions();
   if (!awaited || revision < awaited->first)
     return "the monitor's backups and change log do not have it either";

@@ -14,6 +14,7 @@
 
 #include "etcd/member_connections.hpp"
 #include "recovery/history/change_log_reader.hpp"
+#include "recovery/history/cluster_history.hpp"
 #include "recovery/history/key_target.hpp"
 #include "recovery/history/live_versions.hpp"
 #include "recovery/history/read_plan.hpp"
@@ -51,6 +52,8 @@ class HistoryReader {
     Notes closing_note{};  ///< for the end of the output; it replaces an earlier one
     /// While a snapshot is received, or segments are read; with 0 and 0 afterwards.
     std::function<void(std::uint64_t done, std::uint64_t total)> on_progress{};
+    /// While the revisions of the cluster are searched; `on_progress` reports the end.
+    std::function<void(std::int64_t done, std::int64_t total)> on_search{};
   };
   /// Looks at history() after a read, and updates the findings in the need.
   using Examine = std::function<Task<Result<void>>(const Read& done, Need& need)>;
@@ -112,6 +115,8 @@ class HistoryReader {
   bool is_logged(std::int64_t revision) const;
   /// Whether a monitor is adding the cluster's changes to the listed change log.
   bool is_capturing() const { return stored_.segment_interval.has_value(); }
+  /// Whether the monitor holds changes that etcd has compacted, and cannot store them.
+  bool has_stalled_changes() const;
   /// Sentences about the times that the change log covers, and its gaps. Empty: there is no log.
   std::vector<std::string> describe_coverage() const;
   /// A clause: why the monitor's files do not have what history() lacks, or how to read them.
@@ -139,6 +144,7 @@ class HistoryReader {
     bool is_accessible = true;
     bool was_given_up = false;  ///< they were optional, and could not be listed in time
     std::optional<Duration> segment_interval{};
+    std::optional<backup::Stall> stall{};
     std::unique_ptr<ChangeLogReader> log{};
     bool has_timeline = false;  ///< the log knows which one it reads
     std::set<std::string> read_backups{};
@@ -156,7 +162,8 @@ class HistoryReader {
 
   Task<Result<wire::RangeResponse>> read_any_key();
   Task<Result<void>> sample_cluster(etcd::KeyRange own);
-  Task<Result<void>> watch_key(std::string key);
+  ClusterHistoryOptions cluster_options(std::int64_t min_revision) const;
+  Task<Result<void>> read_key_versions(std::string key);
   Task<Result<void>> read_cluster_state(std::int64_t revision);
   Task<Result<void>> read_cluster(const Read& read);
   void read_saved_files(SavedFiles wanted);

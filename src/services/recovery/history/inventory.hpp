@@ -80,8 +80,8 @@ struct Inventory {
   std::vector<Part> parts{};       ///< the oldest first
   std::int64_t end_of_gaps = 0;    ///< see KeyHistory
   bool has_revert_record = false;
-  /// A watch has returned the versions of the wanted key from this revision on; 0: none has.
-  std::int64_t watched_from = 0;
+  /// The cluster has the versions of the wanted key from this revision on; 0: they were not read.
+  std::int64_t versions_from = 0;
   StoredInventory stored{};
 
   bool is_live() const { return contact == Contact::kSampled || contact == Contact::kRead; }

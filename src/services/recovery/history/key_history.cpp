@@ -78,6 +78,15 @@ std::int64_t KeyHistory::end_of_gaps() const {
   return end;
 }
 
+std::int64_t KeyHistory::unknown_before(std::int64_t revision) const {
+  auto unknown = revision - 1;
+  for (auto part = parts.rbegin(); part != parts.rend(); ++part) {
+    const auto& log = part->file->log;
+    if (log.revision() >= unknown) unknown = std::min(unknown, log.compact_revision());
+  }
+  return unknown;
+}
+
 bool KeyHistory::contains(std::int64_t first, std::int64_t last) const {
   return std::ranges::any_of(parts, [&](const Part& part) {
     return !part.is_partial && part.file->log.compact_revision() <= first &&

@@ -67,6 +67,8 @@ struct KeyHistory {
   Result<void> visit(const etcd::KeyRange& range, const snapshot::KeyLog::Visitor& visit) const;
   /// The last revision of the last gap; 0: there is no gap.
   std::int64_t end_of_gaps() const;
+  /// The last revision before `revision` whose changes no part has; 0: there is none.
+  std::int64_t unknown_before(std::int64_t revision) const;
   /// Whether one part that is not partial has all revisions from `first` to `last`.
   bool contains(std::int64_t first, std::int64_t last) const;
   bool has(std::int64_t revision) const { return contains(revision, revision); }

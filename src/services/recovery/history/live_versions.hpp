@@ -2,12 +2,11 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "etcd/member_connections.hpp"
+#include "recovery/history/joined_log.hpp"
 #include "snapshot/key_log.hpp"
 
 namespace etcdmon::recovery {
@@ -29,7 +28,9 @@ struct LiveVersions {
   std::int64_t compact_revision = 0;  ///< 0: the cluster was never compacted
   /// The oldest first, beginning with the one at `compact_revision` if the key existed then.
   std::vector<LiveVersion> versions{};
-  std::optional<Error> failure{};  ///< why later ones are missing
+
+  /// `log`: from read_cluster_history(). Errors: kDataLoss.
+  static Result<LiveVersions> of(const JoinedLog& log, const std::string& key);
 
   bool existed_at_compaction() const {
     return !versions.empty() && versions.front().revision <= compact_revision;
@@ -39,10 +40,5 @@ struct LiveVersions {
     return existed_at_compaction() ? versions.front().revision : compact_revision + 1;
   }
 };
-
-/// Needs only the permission to read that key.
-/// Cost: a watch, for which a member scans all revisions since its last compaction.
-/// Errors: those of Kv.
-Task<Result<LiveVersions>> watch_versions(etcd::MemberConnections& cluster, std::string key);
 
 }  // namespace etcdmon::recovery

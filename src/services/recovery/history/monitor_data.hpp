@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "backup/changes/reader.hpp"
+#include "backup/changes/status.hpp"
 #include "backup/record.hpp"
 #include "base/result.hpp"
 #include "recovery/history/revision_times.hpp"
@@ -23,8 +24,9 @@ struct StoredFiles {
   /// After how long the monitor stores a change at the latest; nullopt: its change log is off,
   /// or it does not run.
   std::optional<Duration> segment_interval{};
-  backup::ClusterIdentity cluster{};  ///< as configured, for a backup::Catalogue
-  bool has_unread_records = false;    ///< so `backups` may lack some
+  backup::ClusterIdentity cluster{};     ///< as configured, for a backup::Catalogue
+  bool has_unread_records = false;       ///< so `backups` may lack some
+  std::optional<backup::Stall> stall{};  ///< of the change log of a monitor on this host
 };
 
 /// The settings of the backups that apply to every file with values.

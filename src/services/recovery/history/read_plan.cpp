@@ -166,12 +166,11 @@ NextRead plan_state(const Inventory& inventory, const Need& need, const Steps& s
 
 NextRead plan_versions(const Inventory& inventory, Need need, const Steps& steps) {
   const auto& stored = inventory.stored;
-  // A watch needs only the permission to read that key.
   if (inventory.contact == Inventory::Contact::kSampled) {
-    if (auto watch = steps.once({ReadSource::kKeyWatch})) return watch;
+    if (auto watch = steps.once({ReadSource::kKeyVersions})) return watch;
     if (inventory.compact_revision == 0) return std::nullopt;
   }
-  if (inventory.watched_from != 0) need.revisions.last = inventory.watched_from;
+  if (inventory.versions_from != 0) need.revisions.last = inventory.versions_from;
   if (inventory.parts.empty() && !steps.has_reached(ReadSource::kSavedFiles)) {
     if (auto saved = steps.saved(ReadSource::kSavedFiles)) return saved;
   }
@@ -232,10 +231,10 @@ class DeletionEvidence {
            found_.has_vanished_keys;
   }
 
-  /// Whether the deletions begin after the changes that were skipped in the cluster.
+  /// Whether the changes that were skipped in the cluster cannot add anything to the answer.
   bool is_recent() const {
     return deletion() != nullptr &&
-           found_.oldest_choice - Deletion::kMaxDistance > inventory_.skipped_until;
+           found_.needed_from - Deletion::kMaxDistance > inventory_.skipped_until;
   }
 
   bool needs_snapshots() const {
@@ -246,7 +245,7 @@ class DeletionEvidence {
   bool needs_backups() const {
     if (compacted() == 0) return false;
     if (deletion() == nullptr) return !has_match();
-    if (may_lack_keys()) return true;
+    if (may_lack_keys() || found_.is_cut) return true;
     if (need_.deletion != 0)
       return deletion()->first <= part().base_revision && may_begin_earlier();
     if (need_.is_list() || !has_latest()) return true;
@@ -267,6 +266,7 @@ class DeletionEvidence {
   }
 
   bool may_begin_earlier() const {
+    if (found_.is_cut) return true;
     return !deletion()->is_cascade &&
            deletion()->first - Deletion::kMaxDistance <= part().compact_revision;
   }
@@ -400,7 +400,7 @@ NextRead plan_deletions(const Inventory& inventory, const Need& whole, const Ste
   const auto& need = whole.deletions;
   const bool is_about_revision = need.revision != 0;
   if (inventory.parts.empty()) {
-    const bool needs_all = need.purpose == DeletionNeed::Purpose::kList || is_about_revision;
+    const bool needs_all = need.is_list() || is_about_revision;
     return steps.present(needs_all ? ReadSource::kCluster : ReadSource::kRecentCluster);
   }
   const DeletionEvidence evidence(inventory, need);

@@ -32,8 +32,9 @@ struct DeletionFindings {
 
   Arguments arguments = Arguments::kResolved;
   std::optional<Match> match{};  ///< the deletion that was asked for, or else the newest one
-  /// Where the oldest deletion that the command may undo or list begins; 0: unknown.
-  std::int64_t oldest_choice = 0;
+  /// No change before this revision can add to the answer; 0: any may.
+  std::int64_t needed_from = 0;
+  bool is_cut = false;  ///< a deletion that may be undone borders on revisions that no part has
   bool has_obstacle = false;  ///< see Cascades
   bool is_one_key = false;
   bool has_vanished_keys = false;
@@ -91,9 +92,9 @@ struct Read {
   enum class Source : std::uint8_t {
     kProbe,          ///< whether the cluster works
     kSample,         ///< some of its keys, which tell the files of its history from others
-    kKeyWatch,       ///< its versions of one key
+    kKeyVersions,    ///< its versions of one key
     kClusterState,   ///< its keys at one revision; nothing if that is compacted, or costs too much
-    kRecentCluster,  ///< its history since just before the deletions of the keys
+    kRecentCluster,  ///< its history since just before the last deletion of a key or object
     kCluster,        ///< its history since the compaction, or at least since `revisions.first`
     kTimeline,       ///< the list of the monitor's files, for an earlier timeline
     kEndOfTimeline,

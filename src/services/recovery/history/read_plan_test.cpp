@@ -54,7 +54,7 @@ class SimulatedReader {
     found = {.is_one_key = sources_.is_one_key};
     if (at <= known_.skipped_until || !known_.contains(at - 1, at)) return;
     found.match = DeletionFindings::Match{at, at, at};
-    found.oldest_choice = at;
+    found.needed_from = sources_.is_one_key ? at : 0;
   }
 
   void add(Inventory::Part part) {
@@ -88,10 +88,10 @@ class SimulatedReader {
     using Contact = Inventory::Contact;
     const auto source = read.source;
     const auto first = read.revisions.first;
-    if (source == kKeyWatch) {
+    if (source == kKeyVersions) {
       known_.compact_revision = sources_.compacted;
-      known_.watched_from = std::max<std::int64_t>(1, sources_.compacted - 10);
-      return "watch";
+      known_.versions_from = std::max<std::int64_t>(1, sources_.compacted - 10);
+      return "key";
     }
     if (source == kClusterState) {
       if (first >= sources_.compacted) known_.parts = {{first, first, first}};
@@ -231,20 +231,20 @@ TEST(ReadPlan, ForVersionsAndReverts) {
     return Need{.kind = Need::Kind::kRevert, .revisions = {revision, revision}};
   };
   expect_reads({
-      {"a key", {}, {names, coverage, versions}, "probe, sample, list?, watch, saved, log 0-940"},
+      {"a key", {}, {names, coverage, versions}, "probe, sample, list?, key, saved, log 0-940"},
       {"its last compacted version",
        {.stored_until = 900},
        {names, coverage, versions},
-       "probe, sample, list?, watch, saved, store, log 0-940"},
+       "probe, sample, list?, key, saved, store, log 0-940"},
       {"no log",
        {.stored_until = 250, .has_log = false, .answers = false},
        {names, coverage, versions},
-       "probe, sample, list?, watch, saved, store, backups 200, backups 100"},
+       "probe, sample, list?, key, saved, store, backups 200, backups 100"},
       {"down", {.is_down = true}, {names, coverage, versions}, "probe, backups 900, log 0-"},
       {"never compacted",
        {.compacted = 0},
        {names, coverage, versions},
-       "probe, sample, list?, watch"},
+       "probe, sample, list?, key"},
       {"a file", {.origin = Inventory::Origin::kFile}, {names, coverage, versions}, ""},
       {"another timeline",
        {.origin = Inventory::Origin::kEarlierTimeline, .stored_until = 190},
@@ -272,6 +272,14 @@ TEST(ReadPlan, ForDeletions) {
        {.skipped_until = 990, .deletion = 995},
        {undo},
        "recent, cluster, values, list?, times"},
+      {"any skipped revision may have keys of a prefix",
+       {.compacted = 0,
+        .stored_until = 0,
+        .skipped_until = 970,
+        .deletion = 995,
+        .is_one_key = false},
+       {undo},
+       "recent, cluster, list?"},
       {"none needs every revision",
        {.compacted = 0, .stored_until = 0, .skipped_until = 970},
        {undo},
@@ -308,7 +316,7 @@ TEST(ReadPlan, ForDeletions) {
       {"a list stops at a backup",
        {.deletion = 855},
        {need_deletions({.purpose = kRecent})},
-       "recent, values, snapshots, list, log 900-, log 800-"},
+       "cluster, values, snapshots, list, log 900-, log 800-"},
       {"a whole list while down",
        {.is_down = true, .deletion = 855},
        {need_deletions({})},
@@ -380,6 +388,19 @@ TEST(PastKeys, SamplesAreDenseNearThePresent) {
     EXPECT_LE(later - each, std::max<std::int64_t>(1, (300'000 - later) / 16)) << each;
     later = each;
   }
+}
+
+TEST(PastKeys, DoesNotWatchALargeBacklog) {
+  const struct {
+    std::string_view name;
+    WatchBacklog backlog;
+    bool is_too_large;
+  } cases[] = {{"many revisions", {10'001, 0, 1'000'000}, true},
+               {"large values", {3'000, 10, 300'000'000}, true},
+               {"minutes of a large cluster", {3'000, 50'000, 500'000'000}, false},
+               {"the size is unknown", {10'000, 0, 0}, false}};
+  for (const auto& each : cases)
+    EXPECT_EQ(each.backlog.is_too_large(), each.is_too_large) << each.name;
 }
 
 TEST(PastKeys, AvoidsTransactionsThatCanCrashAMember) {

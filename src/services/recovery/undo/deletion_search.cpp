@@ -28,14 +28,6 @@ class DeletionSearcher {
           searched_backups_, searched_backups_ + last_backups_.postponed.size()));
     }
     if (wrong_) co_return *std::move(wrong_);
-    // Earlier deletions of one key, or in a deleted namespace, do not change what an undo writes.
-    if (const auto skipped = reader_.inventory().skipped_until;
-        skipped != 0 && (question_.is_list() || found_.target.match == KeyTarget::Match::kPrefix)) {
-      found_.target.notes.push_back(fmt::format(
-          "Not searched: short-lived keys that were deleted before revision {}. `ctl deletions` "
-          "with --from=r1 lists them too.",
-          skipped));
-    }
     co_return std::move(found_);
   }
 
@@ -98,11 +90,10 @@ class DeletionSearcher {
     return choices.empty() ? nullptr : choices.back();
   }
 
-  // What was deleted from a namespace or definition before the parent itself is no choice, but a
-  // list has it.
-  std::int64_t oldest_choice(const Deletion& match) const {
+  // Only one key, a namespace or a definition has a last deletion that replaces all earlier ones.
+  std::int64_t needed_from(const Deletion& match) const {
     const auto& parent = found_.target.parent;
-    if (question_.is_list() && !parent.empty()) return 0;
+    if (question_.is_list() || found_.target.match == KeyTarget::Match::kPrefix) return 0;
     const auto& all = found_.deleted.deletions;
     const auto oldest = std::ranges::find_if(
         all, [&parent](const Deletion& each) { return parent.empty() || each.is_of(parent); });
@@ -130,7 +121,12 @@ class DeletionSearcher {
           .ended_by = std::max(match->last, match->cascade ? match->cascade->ended_by : 0),
           .is_cascade = match->cascade.has_value(),
           .is_of_target = match->is_of(target.parent)};
-      found.oldest_choice = oldest_choice(*match);
+      found.needed_from = needed_from(*match);
+      found.is_cut = std::ranges::any_of(found_.deleted.deletions, [&](const Deletion& each) {
+        const bool may_be_undone = question_.deletion == 0 && each.missing > 0 &&
+                                   each.last > found_.searched->newest().compact_revision();
+        return each.cut_at != 0 && (&each == match || may_be_undone);
+      });
     }
     return found;
   }

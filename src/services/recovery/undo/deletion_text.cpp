@@ -64,6 +64,8 @@ std::string summary_of_deletion(const Deletion& deletion) {
   if (!kinds.empty() && deletion.keys > 1) text += fmt::format(" ({})", fmt::join(kinds, ", "));
   if (deletion.missing < deletion.keys)
     text += fmt::format("; {} created again since", key_count(deletion.keys - deletion.missing));
+  if (deletion.cut_at != 0)
+    text += fmt::format("; maybe more, since revision {} is compacted", deletion.cut_at);
   return printable_line(text);
 }
 

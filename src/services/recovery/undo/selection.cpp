@@ -130,8 +130,16 @@ Selection select_deleted(const KeyTarget& target, DeletedKeys& deleted,
   keys.resize(kept);
   if (deletions.size() == 1 && deletions[0]->is_of(target.parent))
     selection.revision = deletions[0]->first - 1;
-  for (auto& note : notes_on_gaps(deleted, deletions.empty() ? 0 : deletions[0]->first))
-    selection.notes.push_back(std::move(note));
+  auto since = deletions.empty() ? 0 : deletions[0]->first;
+  for (const auto* const each : deletions) {
+    if (each->cut_at == 0) continue;
+    selection.cut_at = each->cut_at;
+    // An older file may have the other keys.
+    if (const auto gap = deleted.vanished.lower_bound(each->cut_at);
+        gap != deleted.vanished.begin())
+      since = std::min(since, std::prev(gap)->first);
+  }
+  for (auto& note : notes_on_gaps(deleted, since)) selection.notes.push_back(std::move(note));
   const auto others = std::ranges::count_if(deleted.deletions, [&](const Deletion& each) {
     return each.missing > 0 && !std::ranges::binary_search(deletions, &each);
   });

@@ -17,6 +17,7 @@ struct Selection {
   std::int64_t revision = 0;         ///< at which they existed; 0: each one's last version
   std::string namespace_key{};       ///< if the target is a namespace
   bool includes_dependents = false;  ///< the target is a namespace or definition
+  std::int64_t cut_at = 0;           ///< see Deletion
   KubernetesRoots roots{};
   std::vector<std::string> notes{};
 };

@@ -68,6 +68,8 @@ struct UndeletePlan {
   std::vector<LeftOutKey> left_out{};
   std::size_t existing = 0;               ///< keys that the cluster has
   std::vector<DifferentKey> different{};  ///< some of those
+  bool may_be_incomplete = false;         ///< the deletion may have had more keys
+  bool may_be_outdated = false;           ///< some keys may have had newer values
   std::vector<std::string> notes{};
   std::vector<DoubtfulRelease> releases{};
   std::map<std::size_t, std::chrono::seconds> pauses{};  ///< before the write with that index
