@@ -76,7 +76,7 @@ def commands(cluster: etcds.Cluster, revision: int) -> Dict[str, Tuple[List[str]
     file, endpoints = str(cluster.folder / "saved.db"), f"--endpoints={cluster.urls}"
     lines = {"history /app/leader": 0, "history /app/data": 0, "history /app/gone": 0, "history /app/": 0, "history namespace/shop": 0,
              "deletions": 0, "deletions /orders/": 0, "undelete /orders/ --dry-run": 0, "undelete namespace/shop --dry-run": 0,
-             "revert /orders/ --to=rN --dry-run": 0, "get /app/ --prefix --at=rN": 0, "diff /app/ --at=rN": 1, "diff --file=FILE": 1,
+             "revert /orders/ --to=rN --dry-run": 0, "get /app/ --prefix --at=rN": 0, "diff /app/ --at=rN": 1, "diff --file=FILE": 0,
              "get / --prefix": 0, "du": 0, "endpoint hashkv": 0, "snapshot save FILE": 0}
     found = {REFERENCE: (theirs(cluster, "snapshot", "save", file), 0)}
     for line, code in lines.items():
