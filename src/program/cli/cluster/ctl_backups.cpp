@@ -304,6 +304,7 @@ class ConfiguredMonitor final : public recovery::MonitorData {
     const bool has_stopped =
         !loaded.settings.fleet.enabled && backup::CaptureDirectory::has_stopped(open.job);
     if (settings.logs_changes() && !has_stopped) files.segment_interval = settings.changes.interval;
+    files.stall = backup::CaptureDirectory(open.job.options()).read_unstored();
     return files;
   }
 
