@@ -126,9 +126,9 @@ function open(): void {
   });
   stream.addEventListener("ready", (message) => {
     const { resumed } = JSON.parse(message.data);
+    // Messages were missed. On the first connection, the pages are new, and the charts would have to wait for them.
+    if (!resumed && book.all().data) resources.touch(null, null);
     book.ready(resumed);
-    // The stream has not reported what happened before it began.
-    if (!resumed) resources.touch(null, null);
     resources.setStreamed(true);
     clearTimeout(failing);
     failing = undefined;
