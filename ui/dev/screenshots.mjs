@@ -23,6 +23,7 @@ async function take(browser, name, path, text, height = 940) {
   await page.locator("body", { hasText: text }).waitFor();
   // The charts load after the text.
   await sleep(3_000);
+  await page.locator("main", { hasNotText: /loading/i }).waitFor();
   writeFileSync(join(IMAGES, name), await smallPng(page, await page.screenshot()));
   await page.close();
   console.log(`wrote docs/guide/images/${name}`);
