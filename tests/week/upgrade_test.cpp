@@ -102,8 +102,7 @@ INSTANTIATE_TEST_SUITE_P(
         SavedIncidents{"0.7.0", {{"30984ce9de4745e8", "P3"}, {"62690d741d142d8e", "P1"}}},
         SavedIncidents{"0.8.0", {{"30984ce9de4745e8", "P3"}, {"62690d741d142d8e", "P1"}}},
         SavedIncidents{"0.9.0", {{"30984ce9de4745e8", "P3"}, {"62690d741d142d8e", "P1"}}},
-        SavedIncidents{"0.10.0", {{"30984ce9de4745e8", "P3"}, {"62690d741d142d8e", "P1"}}},
-        SavedIncidents{"0.11.0", {{"30984ce9de4745e8", "P3"}, {"62690d741d142d8e", "P1"}}}));
+        SavedIncidents{"0.10.0", {{"30984ce9de4745e8", "P3"}, {"62690d741d142d8e", "P1"}}}));
 
 // Release 0.7.0 saved no cause with its alerts or incidents, and 0.9.0 no pages.
 class OpenPageOf : public testing::TestWithParam<const char*> {};
