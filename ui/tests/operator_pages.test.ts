@@ -57,6 +57,16 @@ test("the keys of an open prefix leave the page when they are deleted", async ()
   expect(await page.locator("main").innerText()).not.toContain("first");
 });
 
+test("a prefix that is read again is not compared with an older number of keys", async () => {
+  await put("/new/first");
+  const page = await open("keys?prefix=/new/");
+  await page.waitForResponse(/api\/v1\/kv\?/);
+  await put("/new/second");
+  await page.getByRole("button", { name: "Read again" }).click();
+  await page.getByRole("heading", { name: "in 2 keys" }).waitFor();
+  expect(await page.locator("main").innerText()).not.toContain("fewer key");
+});
+
 test("Rules has what fires and what is changed first, with exact values", async () => {
   const page = await open("alerts?tab=rules");
   const rows = () => page.locator(".rules tr:has(td)").allInnerTexts();

@@ -37,7 +37,8 @@ function useReading(cluster: string, under: string | null) {
   const { data, problem } = useResource<Prefixes>(under === null ? null : query(READ_PATH, { cluster, under }), SCAN);
   const first = query("/api/v1/kv", { cluster, prefix: under, keys_only: "true", limit: 1 });
   const keys = useResource<Keys>(data ? first : null, { every: 15_000 });
-  const present = keys.data?.count;
+  // After another reading, the last number is older than the table.
+  const present = data && keys.data && keys.data.revision > data.revision ? keys.data.count : undefined;
   useEffect(() => {
     if (!data || present === undefined || present === data.keys) return;
     if (present === 0 || (present <= CHEAP.keys && data.bytes <= CHEAP.bytes)) readAgain();
