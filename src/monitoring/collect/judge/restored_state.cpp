@@ -123,8 +123,6 @@ JudgeStatePtr make_judge_state(const std::vector<model::Alert>& firing, Now now)
     const auto id = member_of_alert(alert);
     MemberMemory no_member;
     auto& member = id.none() ? no_member : memory_of(*state, id, now.steady);
-    if (check == Check::kRevisionDivergence)
-      restore_revisions({alert, since, now.steady, *state, member});
     kRestores.at(static_cast<std::size_t>(*check))({alert, since, now.steady, *state, member});
   }
   // Without a majority, several members would have an alert.
