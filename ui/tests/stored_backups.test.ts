@@ -62,7 +62,7 @@ test.each([
     const row = page.getByRole("row", { name: "verified by a test restore" }).first();
     await row.waitFor({ timeout: 40_000 });
     expect(await row.getByText("encrypted", { exact: true }).count()).toBe(isEncrypted ? 1 : 0);
-    await page.getByRole("heading", { name: /^A restore would lose.*A test restore of one member took/ }).waitFor();
+    await page.getByRole("heading", { name: /would not lose any writes.*A test restore of one member/ }).waitFor();
 
     await page.getByRole("button", { name: "Restore" }).click();
     const command = await page.getByRole("region", { name: "Restore" }).locator("code").first().innerText();
