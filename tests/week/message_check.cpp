@@ -144,11 +144,7 @@ bool MessageCheck::has_reason(const model::Notification& message, const Paragrap
                               const Reader& reader) const {
   const auto believed = believed_level(reader.open, paragraph.cluster);
   if (paragraph.is_end || paragraph.level() > believed) return true;
-  // It corrects the last word.
-  if (const auto last = reader.last_impact.find(paragraph.cluster);
-      last != reader.last_impact.end() && message.impact > last->second &&
-      message.channel != "pagerduty")
-    return true;
+  if (reader.is_corrected_by(message, paragraph.cluster)) return true;
   if (paragraph.reports_wrong_data() && !believes_wrong_data(reader.open, paragraph.cluster))
     return true;
   const auto known = reader.open.find(paragraph.incident);
@@ -217,6 +213,13 @@ void MessageCheck::check_reason(const model::Notification& message,
     return;
   const auto& first = paragraphs.front().statements.front();
   add("nothing new: " + first.pattern(), message, title);
+}
+
+bool MessageCheck::Reader::is_corrected_by(const model::Notification& message,
+                                           const std::string& cluster) const {
+  const auto last = last_impact.find(cluster);
+  return message.channel != "pagerduty" && last != last_impact.end() &&
+         message.impact > last->second;
 }
 
 bool MessageCheck::Reader::knows(const Paragraph& paragraph) const {

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <functional>
 #include <vector>
 
 #include "alert/cause/explains.hpp"
@@ -133,14 +132,15 @@ Obstacle obstacle_of_links(const model::Alert& alert, const ClusterFacts& cluste
   return Obstacle::kNone;
 }
 
+bool has_voted(const MemberAssessment& member) {
+  return member.voter && member.reach != model::Reach::kUnstarted;
+}
+
 // The alert's member has left. Members that are down have their own alerts, so only those that have
 // never voted count as missing here.
 bool awaits_replacement(const model::Alert& alert, const ClusterFacts& cluster) {
   const auto& assessment = cluster.assessment;
-  const auto is_joining = [](const MemberAssessment& member) {
-    return !member.voter || member.reach == model::Reach::kUnstarted;
-  };
-  const auto voting = std::ranges::count_if(assessment.members, std::not_fn(is_joining));
+  const auto voting = std::ranges::count_if(assessment.members, &has_voted);
   if (voting - assessment.quorum.quorum_size >= (alert.voters - 1) / 2) return false;
   const auto now = cluster.seen.at.wall;
   return now - alert.cleared_at.value_or(now) < kReplacedWithin ||
@@ -330,6 +330,12 @@ EndEvidence end_evidence(const model::Alert& alert, const ClusterFacts& cluster,
     evidence.proof = Proof::kFading;
   }
   return evidence;
+}
+
+int cluster_size_with(std::string_view member, const Assessment& assessment) {
+  const auto* const own = assessment.find_member(member);
+  if (own == nullptr || !has_voted(*own)) return 0;
+  return static_cast<int>(std::ranges::count_if(assessment.members, &has_voted));
 }
 
 bool has_left(const model::Alert& alert, const model::Observation& seen) {

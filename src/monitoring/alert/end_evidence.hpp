@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <string_view>
 
 #include "model/alert.hpp"
 #include "model/cluster_view.hpp"
@@ -66,6 +67,9 @@ inline ClusterFacts facts_of(const model::ClusterView& view) {
 /// `severity_since`: when the alert got its present severity; nullopt: unknown.
 EndEvidence end_evidence(const model::Alert& alert, const ClusterFacts& cluster,
                          std::optional<WallTime> severity_since = {});
+
+/// For Alert::voters: the voters that have ever started; 0 unless `member` is one of them.
+int cluster_size_with(std::string_view member, const model::Assessment& assessment);
 
 /// Whether the alert is about a member that is no longer in the member list.
 bool has_left(const model::Alert& alert, const model::Observation& seen);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "alert/data_loss.hpp"
+#include "alert/end_evidence.hpp"
 #include "alert/headline/headline.hpp"
 #include "alert/rules/dead_rule.hpp"
 #include "alert/rules/ended.hpp"
@@ -140,16 +141,6 @@ bool note_member_state(AlertRecord& record, model::State found, Now now) {
     if (2 * time_as(known) > total) mostly = known;
   }
   return std::exchange(alert.member_state, mostly) != mostly;
-}
-
-// The voters that have started; 0 unless this member is one of them.
-int size_with(std::string_view member, const model::Assessment& assessment) {
-  const auto votes = [](const model::MemberAssessment& one) {
-    return one.voter && one.reach != model::Reach::kUnstarted;
-  };
-  const auto* const own = assessment.find_member(member);
-  if (own == nullptr || !votes(*own)) return 0;
-  return static_cast<int>(std::ranges::count_if(assessment.members, votes));
 }
 
 }  // namespace
@@ -466,9 +457,8 @@ void Engine::found(Slot& slot, Finding finding, Now now, const RuleInput& input,
   if (may_fire && finding.since)
     note_return(record.alert, now.wall - (now.steady - *finding.since));
   if (note_member_state(record, finding.member_state, now)) touch(record);
-  // A member that is added first, to replace this one, does not make the cluster larger.
   if (kinds::kLostMember.has(slot.active.rule->problem) && record.alert.voters == 0)
-    record.alert.voters = size_with(record.alert.subject, input.assessment);
+    record.alert.voters = cluster_size_with(record.alert.subject, input.assessment);
   const bool is_another_loss = reports_another_loss(record.alert, finding);
   renew(record, std::move(finding));
   if (is_another_loss) events.push_back({AlertEvent::What::kChanged, record.alert, now.wall});
