@@ -19,6 +19,9 @@ using model::Impact;
 // The simulation observes a cluster that has not changed for half a minute only this often.
 constexpr auto kObservedWithin = 10s;
 constexpr auto kGroupInterval = 30s;
+// This problem counts past events, which applications notice only for some time.
+constexpr std::string_view kRepeatedElections = "the leader changes again and again";
+constexpr auto kElectionDisturbs = 1min;
 
 Impact impact_at(Level level) {
   return level == Level::kWritesFail ? Impact::kWritesFail
@@ -65,10 +68,14 @@ std::optional<WallTime> first_overdue(const Problem& problem, const std::string&
   const auto wait =
       problem.sent_after + kObservedWithin + (impact == Impact::kSlow ? kGroupInterval : 0s);
   auto since = history.front().since;
+  WallTime elected_at{};
   for (std::size_t i = 0; i < history.size(); ++i) {
     const auto until = i + 1 < history.size() ? history[i + 1].since : end;
     if (!holds_in(problem, history[i].state, member)) since = until;
+    if (i > 0 && history[i].state.elections > history[i - 1].state.elections)
+      elected_at = history[i].since;
     for (auto at = std::max(since, history[i].since); at < until; at += 1s) {
+      if (problem.name == kRepeatedElections && at - elected_at > kElectionDisturbs) since = at;
       if (std::prev(words.upper_bound(at))->second >= impact || is_muted(at)) since = at;
       if (at - since > wait) return at;
     }

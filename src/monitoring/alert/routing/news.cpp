@@ -31,7 +31,7 @@ void expect(const RoutedProblem& known, const Told& told, Impact most, Item item
     if (!shown.is_open() && told.is_known()) continue;
     const auto& report = *known.alert(shown.id).report;
     // The measurements of effects lag behind their cause, also if a message has left it out since.
-    const bool is_ending_cause = &known != item.problem && report.phase != Phase::kPresent;
+    const bool is_ending_cause = &known != item.problem && report.phase >= Phase::kEnding;
     all.push_back(
         {&shown, told.at.wall, most, report.alert->rule == item.report().alert->rule,
          is_ending_cause ? std::max(shown.stage.impact, report.stage.impact) : shown.stage.impact});

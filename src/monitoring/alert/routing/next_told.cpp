@@ -85,6 +85,16 @@ bool is_referred_to(const Told& told, const ProblemRecord& own, const Reader& re
   });
 }
 
+// Only the newest message counts, so it also takes back what an earlier one has left out.
+model::Impact believed_after(const model::Notification& message, Item item, const ShownAlert& shown,
+                             const Policy& policy) {
+  const auto& report = item.report();
+  const auto before = shown.stage.impact;
+  if (!shown.is_open() || shown.stage.severity == model::Severity::kInfo) return before;
+  if (report.impact_on_requests() <= message.impact) return std::max(before, report.stage.impact);
+  return is_present(item, policy, message.created_at) ? before : std::min(before, message.impact);
+}
+
 /// The ends in one message.
 class EndWriter {
  public:
@@ -231,16 +241,21 @@ void note_omitted(const model::Notification& message, const Policy& policy, Read
   if (!policy.is_conversation() || message.kind == model::NotificationKind::kUpdated) return;
   for (const auto& problem : reader.problems()) {
     const auto* const told = reader.told(problem);
-    if (told == nullptr || problem.stands_alone() || told->impact() <= message.impact ||
+    if (told == nullptr || !told->is_shown() || problem.stands_alone() ||
         std::ranges::count(message.alerts, problem.record->cluster,
                            &model::NotifiedAlert::cluster) == 0)
       continue;
-    for (auto& shown : reader.change(problem).alerts) {
-      const Item item{&problem, &problem.alert(shown.id)};
-      if (shown.is_open() && item.report().impact_on_requests() > message.impact &&
-          !is_present(item, policy, message.created_at))
-        shown.stage.impact = std::min(shown.stage.impact, message.impact);
+    // That a member is down does not say that it has stopped crashing.
+    if (kinds::kLostMember.has(problem.record->key.family) && told->at.wall == message.created_at)
+      continue;
+    auto alerts = told->alerts;
+    bool has_changed = false;
+    for (auto& shown : alerts) {
+      const auto impact =
+          believed_after(message, {&problem, &problem.alert(shown.id)}, shown, policy);
+      has_changed |= std::exchange(shown.stage.impact, impact) != impact;
     }
+    if (has_changed) reader.change(problem).alerts = std::move(alerts);
   }
 }
 
