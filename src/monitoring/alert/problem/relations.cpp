@@ -112,7 +112,9 @@ Relation relation_of(const Party& cause, const Party& effect) {
 bool fades_after(const Party& cause, const Party& effect) {
   // A problem that began earlier has another cause, but an outage spoils its measurement too.
   const bool follows = effect.since >= cause.since - kNoticed || kinds::kOutages.has(cause.kind);
-  const bool may_fade = follows && (kinds::kConsequences | kinds::kGrowing).has(effect.kind);
+  // Elections are events, and one that follows the cause is no remainder of it.
+  const bool may_fade = follows && effect.kind != kElections &&
+                        (kinds::kConsequences | kinds::kGrowing).has(effect.kind);
   const bool are_alike = kinds::kSymptoms.has_both(cause.kind, effect.kind)
                              ? (cause.kind == kEarlySign) == (effect.kind == kEarlySign)
                              : cause.kind == effect.kind;
@@ -135,8 +137,10 @@ void relate_to_others(const Party& effect, const std::vector<Party>& all, WallTi
     const auto phase = cause.report->phase;
     is_cause_ending = is_cause_ending || phase == Phase::kEnding;
     is_sustained = is_sustained || (phase == Phase::kPresent && effect.kind == kFewerMembers);
-    if (const auto& end = cause.report->alert->resolved_at;
-        end && effect.since <= *end + kNextScrape && *end + kFades > now)
+    // The alert of a slow disk resolves minutes after its problem has ended.
+    const auto& end = cause.report->alert->resolved_at;
+    if (end && *end + kFades > now && effect.since <= *end + kNextScrape &&
+        effect.since <= cause.report->alert->cleared_at.value_or(*end) + kFades)
       fades_until = std::max<WallTime>(fades_until.value_or(now), *end + kFades);
   }
   if (is_sustained) fades_until.reset();

@@ -246,7 +246,8 @@ void note_omitted(const model::Notification& message, const Policy& policy, Read
                            &model::NotifiedAlert::cluster) == 0)
       continue;
     // That a member is down does not say that it has stopped crashing.
-    if (kinds::kLostMember.has(problem.record->key.family) && told->at.wall == message.created_at)
+    if (kinds::kLostMember.has(problem.record->key.family) &&
+        std::ranges::count(problem.record->reports, Phase::kPresent, &Report::phase) > 0)
       continue;
     auto alerts = told->alerts;
     bool has_changed = false;

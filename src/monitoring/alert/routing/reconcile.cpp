@@ -29,8 +29,8 @@ std::optional<Now> last_message(std::span<const RoutedProblem> problems, const G
   return last;
 }
 
-bool waits(const Differences& difference, std::optional<Now> last, const Policy& policy,
-           Timer& timer) {
+bool waits(const Differences& difference, std::span<const RoutedProblem> problems,
+           std::optional<Now> last, const Policy& policy, Timer& timer) {
   if (timer.waits_until(difference.held_until)) return true;
   if (difference.is_urgent) return false;
   if (difference.worse.empty() && difference.ended.empty()) {
@@ -41,11 +41,16 @@ bool waits(const Differences& difference, std::optional<Now> last, const Policy&
     return latest <= timer.now().wall && timer.waits_until(latest + kMoreAcknowledgements);
   }
   if (!last) return timer.waits_until(policy.first_message_at);
-  // The last message may have said that requests work.
-  if (std::ranges::any_of(difference.worse, [](const BadNews& bad) {
-        return needs_new_page(bad.news) &&
-               bad.item.report().impact_on_requests() > model::Impact::kSlow;
-      }))
+  // The last message has said that requests work.
+  const auto is_known = [&policy](const RoutedProblem& problem) {
+    return problem.told != nullptr && problem.told->is_known() &&
+           problem.told->is_open_in(*policy.group);
+  };
+  const auto fails_requests = [](const BadNews& bad) {
+    return bad.item.report().impact_on_requests() > model::Impact::kSlow;
+  };
+  if (std::ranges::none_of(problems, is_known) &&
+      std::ranges::any_of(difference.worse, fails_requests))
     return false;
   // Good news has already waited for the bad news of the last message.
   const bool has_waited = std::ranges::any_of(difference.ended, [&last](Item item) {
@@ -66,7 +71,7 @@ std::optional<NotificationKind> due_message(const Differences& difference,
     return kEscalated;
   const auto last = last_message(problems, *policy.group);
   if (difference.has_news()) {
-    if (waits(difference, last, policy, timer)) return std::nullopt;
+    if (waits(difference, problems, last, policy, timer)) return std::nullopt;
     if (!difference.worse.empty() && !difference.got_worse) return kNew;
     return lists ? kChanged : kResolved;
   }
