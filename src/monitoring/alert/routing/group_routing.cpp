@@ -241,6 +241,12 @@ std::optional<SteadyTime> GroupRouting::next_due() const {
           alert.firing->groups.size() > 1 && !rules_.options.mute_times.empty();
       if (alert.is_muted || is_route_muted || has_other_route)
         make_earlier(due, now_.steady + kRecheckMuted);
+      // Failing requests do not wait for that check.
+      if (alert.is_muted && alert.report->impact_on_requests() > model::Impact::kSlow) {
+        for (const auto* silence :
+             rules_.silences.matching(*alert.firing->alert->labels, now_.wall))
+          make_earlier(due, now_.steady + (silence->ends_at - now_.wall));
+      }
       if (alert.acknowledged && alert.acknowledged->until)
         make_earlier(due, now_.steady + (*alert.acknowledged->until - now_.wall));
     }

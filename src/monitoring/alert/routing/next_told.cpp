@@ -245,10 +245,6 @@ void note_omitted(const model::Notification& message, const Policy& policy, Read
         std::ranges::count(message.alerts, problem.record->cluster,
                            &model::NotifiedAlert::cluster) == 0)
       continue;
-    // That a member is down does not say that it has stopped crashing.
-    if (kinds::kLostMember.has(problem.record->key.family) &&
-        std::ranges::count(problem.record->reports, Phase::kPresent, &Report::phase) > 0)
-      continue;
     auto alerts = told->alerts;
     bool has_changed = false;
     for (auto& shown : alerts) {

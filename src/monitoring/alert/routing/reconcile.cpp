@@ -29,6 +29,20 @@ std::optional<Now> last_message(std::span<const RoutedProblem> problems, const G
   return last;
 }
 
+// What the group's messages have said about requests.
+model::Impact believed_impact(std::span<const RoutedProblem> problems, const Group& group) {
+  auto worst = model::Impact::kNone;
+  for (const auto& problem : problems) {
+    if (problem.told == nullptr || !problem.told->is_known()) continue;
+    for (const auto& shown : problem.told->alerts) {
+      if (!shown.is_open() || !shown.is_in(group)) continue;
+      const auto own = problem.alert(shown.id).report->impact_on_requests();
+      worst = std::max(worst, std::min(shown.stage.impact, own));
+    }
+  }
+  return worst;
+}
+
 bool waits(const Differences& difference, std::span<const RoutedProblem> problems,
            std::optional<Now> last, const Policy& policy, Timer& timer) {
   if (timer.waits_until(difference.held_until)) return true;
@@ -41,16 +55,10 @@ bool waits(const Differences& difference, std::span<const RoutedProblem> problem
     return latest <= timer.now().wall && timer.waits_until(latest + kMoreAcknowledgements);
   }
   if (!last) return timer.waits_until(policy.first_message_at);
-  // The last message has said that requests work.
-  const auto is_known = [&policy](const RoutedProblem& problem) {
-    return problem.told != nullptr && problem.told->is_known() &&
-           problem.told->is_open_in(*policy.group);
-  };
-  const auto fails_requests = [](const BadNews& bad) {
-    return bad.item.report().impact_on_requests() > model::Impact::kSlow;
-  };
-  if (std::ranges::none_of(problems, is_known) &&
-      std::ranges::any_of(difference.worse, fails_requests))
+  const auto believed = std::max(model::Impact::kSlow, believed_impact(problems, *policy.group));
+  if (std::ranges::any_of(difference.worse, [believed](const BadNews& bad) {
+        return bad.item.report().impact_on_requests() > believed;
+      }))
     return false;
   // Good news has already waited for the bad news of the last message.
   const bool has_waited = std::ranges::any_of(difference.ended, [&last](Item item) {
