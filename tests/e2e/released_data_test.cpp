@@ -93,6 +93,9 @@ nlohmann::json reworded(const nlohmann::json& recorded) {
     for (auto& part : answer) part = reworded(part);
   } else if (answer.is_string() && today.contains(answer.get<std::string>())) {
     answer = today.at(answer.get<std::string>());
+  } else if (answer.is_string() &&
+             answer.get<std::string>().ends_with(" may be delaying writes.")) {
+    answer = "Writes may be slow.";  // today, it also names the member
   }
   return answer;
 }
