@@ -193,11 +193,7 @@ void name_remaining(Item end, const Reader& reader, model::Notification& message
 void name_worse_problem(const Reader& reader, const Policy& policy, model::Notification& message) {
   std::optional<Item> worst;
   for (const auto& problem : reader.problems()) {
-    const auto* const told = reader.told(problem);
-    if (told == nullptr || !told->is_shown() || problem.stands_alone() ||
-        std::ranges::count(message.alerts, problem.record->cluster,
-                           &model::NotifiedAlert::cluster) == 0)
-      continue;
+    if (!is_last_word_on(problem, message, reader)) continue;
     for (const auto& alert : problem.alerts) {
       const Item item{&problem, &alert};
       const auto impact = item.report().impact_on_requests();

@@ -237,15 +237,19 @@ std::vector<End> note_update(const Differences& difference, const Policy& policy
   return ends;
 }
 
+bool is_last_word_on(const RoutedProblem& problem, const model::Notification& message,
+                     const Reader& reader) {
+  const auto* const told = reader.told(problem);
+  return told != nullptr && told->is_shown() && !problem.stands_alone() &&
+         std::ranges::count(message.alerts, problem.record->cluster,
+                            &model::NotifiedAlert::cluster) > 0;
+}
+
 void note_omitted(const model::Notification& message, const Policy& policy, Reader& reader) {
   if (!policy.is_conversation() || message.kind == model::NotificationKind::kUpdated) return;
   for (const auto& problem : reader.problems()) {
-    const auto* const told = reader.told(problem);
-    if (told == nullptr || !told->is_shown() || problem.stands_alone() ||
-        std::ranges::count(message.alerts, problem.record->cluster,
-                           &model::NotifiedAlert::cluster) == 0)
-      continue;
-    auto alerts = told->alerts;
+    if (!is_last_word_on(problem, message, reader)) continue;
+    auto alerts = reader.told(problem)->alerts;
     bool has_changed = false;
     for (auto& shown : alerts) {
       const auto impact =

@@ -32,6 +32,10 @@ std::vector<End> note_ends(const Differences& difference, const Policy& policy, 
 std::vector<End> note_update(const Differences& difference, const Policy& policy, Now now,
                              Reader& reader);
 
+/// Whether the channel shows the problem, and the message is about its cluster.
+bool is_last_word_on(const RoutedProblem& problem, const model::Notification& message,
+                     const Reader& reader);
+
 /// People believe the newest message about a cluster. If it states a milder impact than a known
 /// problem had that is not present now, that problem is news again when it returns. Pagers and
 /// programs keep each alert until they get its end.
