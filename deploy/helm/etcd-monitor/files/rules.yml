@@ -20,9 +20,9 @@ groups:
 
       - alert: EtcdMonitorDisappeared
         # A target that leaves service discovery has no `up`. Monitors are counted, since a new pod has a new address,
-        # and only a number that has lasted for 15 minutes counts, since a rolling update adds one.
+        # and only those that have run for 15 minutes, since a rolling update adds one.
         expr: >-
-          max_over_time(min_over_time(count by (job, namespace, service) (etcdmon_build_info)[15m:1m])[1d:5m])
+          max_over_time(count by (job, namespace, service) (etcdmon_build_info and etcdmon_build_info offset 15m)[1d:5m])
           > (count by (job, namespace, service) (etcdmon_build_info or up == 0 and on (job, instance) last_over_time(etcdmon_build_info[7d]))
           or 0 * count by (job, namespace, service) (last_over_time(etcdmon_build_info[1d])))
           and on () etcdmon_build_info
