@@ -99,6 +99,7 @@ std::string to_json_text(const BackupsPage& page, WallTime now) {
       {"disk", volume_or_null(page.volume)},
       {"deleted", page.deleted},
       {"unread", text_or_null(page.unread)},
+      {"recorded_retention", nlohmann::json::object()},
       {"backups", backups}};
   for (const auto& [key, limit] : page.recorded_retention)
     value["recorded_retention"][std::string(key)] = limit;
