@@ -65,7 +65,8 @@ std::string FileCheck::problems() {
     if (const auto status = os::file_status(readable_path(file))) known = *status;
     if (statuses_.empty() && known && !known->is_regular && file != "/dev/null") has_pipe_ = true;
   }
-  const bool has_changed = !statuses_.empty() && statuses != statuses_;
+  // The first check loads them too, since a file may have changed after the monitor read it.
+  const bool has_changed = statuses != statuses_;
   statuses_ = std::move(statuses);
   // New permissions may solve an issue without a change of the status.
   if (!has_pipe_ && (has_changed || !issues_.empty())) issues_ = config::to_string(load().issues);

@@ -55,6 +55,15 @@ TEST_F(MonitorFiles, AFileThatWouldFailTheNextStartIsAProblemUntilItIsBack) {
   EXPECT_EQ(check.problems(), "");
 }
 
+TEST_F(MonitorFiles, AFileMayBeLostBeforeTheFirstCheck) {
+  const auto password = write("password", "secret");
+  const auto request =
+      request_for("etcd: {endpoints: [a:1], user: a, password_file: '" + password + "'}");
+  FileCheck check(request, load_settings(request));
+  std::filesystem::remove(password);
+  EXPECT_THAT(check.problems(), testing::HasSubstr(password));
+}
+
 TEST_F(MonitorFiles, RulesAreMissingIfTheirFileIsEmptyOrGone) {
   const auto missing = [this](const std::string& name) {
     return load_settings(request_for("alerts: {rule_files: ['" + name + "']}"))
