@@ -230,10 +230,15 @@ bool MessageCheck::Reader::knows(const Paragraph& paragraph) const {
          });
 }
 
-// An alert may have moved to another incident since the message about it.
 void MessageCheck::Reader::end(const Paragraph& paragraph) {
   open.erase(paragraph.incident);
+  forget_elsewhere(paragraph);
+}
+
+// An alert may have moved to another incident since the last message about it.
+void MessageCheck::Reader::forget_elsewhere(const Paragraph& paragraph) {
   for (auto& [key, incident] : open) {
+    if (key == paragraph.incident) continue;
     for (const auto& id : paragraph.alerts) incident.alerts.erase(id);
   }
   std::erase_if(open, [](const auto& item) { return item.second.alerts.empty(); });
@@ -298,6 +303,7 @@ void MessageCheck::receive(const model::Notification& message, WallTime at) {
       reader.end(paragraph);
     } else {
       reader.note(paragraph, message.created_at);
+      if (message.channel != "pagerduty") reader.forget_elsewhere(paragraph);
       const auto firing = std::ranges::find(message.alerts, false, &model::NotifiedAlert::resolved);
       reader.open.at(paragraph.incident).page = firing->page;
     }

@@ -76,6 +76,7 @@ class MessageCheck {
     /// Whether applications are worse off than the last message to this chat said.
     bool is_corrected_by(const model::Notification& message, const std::string& cluster) const;
     void end(const Paragraph& paragraph);
+    void forget_elsewhere(const Paragraph& paragraph);
     void follow_moves(const model::Notification& message);
     void note(const Paragraph& paragraph, WallTime at);
 

@@ -210,6 +210,17 @@ TEST(FixedFailures, StayFixed) {
   }
 }
 
+TEST(Relapses, DoNotHideASlowDisk) {
+  // 274: the end of the outage waits, and a message leaves it out. 389: the member that kept
+  // failing stays slow.
+  for (const unsigned seed : {274U, 389U}) {
+    const auto steps = relapsing_steps(seed);
+    const Played played(steps);
+    for (const auto& mistake : untrue_last_words(played.week, "slack"))
+      ADD_FAILURE() << describe(steps, played, mistake.kind);
+  }
+}
+
 TEST(Recoveries, AreNeitherFalseNorMissing) {
   using enum Action;
   const Steps table[] = {

@@ -137,10 +137,14 @@ void relate_to_others(const Party& effect, const std::vector<Party>& all, WallTi
     const auto phase = cause.report->phase;
     is_cause_ending = is_cause_ending || phase == Phase::kEnding;
     is_sustained = is_sustained || (phase == Phase::kPresent && effect.kind == kFewerMembers);
-    // The alert of a slow disk resolves minutes after its problem has ended.
-    const auto& end = cause.report->alert->resolved_at;
+    const auto& alert = *cause.report->alert;
+    // The alert of a slow disk resolves minutes after its problem has ended. A member that kept
+    // failing has worked for minutes when its alert resolves, so nothing is left of its failures.
+    const auto& end = find_rule(cause.rule)->recurs()
+                          ? std::min(alert.cleared_at, alert.resolved_at)
+                          : alert.resolved_at;
     if (end && *end + kFades > now && effect.since <= *end + kNextScrape &&
-        effect.since <= cause.report->alert->cleared_at.value_or(*end) + kFades)
+        effect.since <= alert.cleared_at.value_or(*end) + kFades)
       fades_until = std::max<WallTime>(fades_until.value_or(now), *end + kFades);
   }
   if (is_sustained) fades_until.reset();

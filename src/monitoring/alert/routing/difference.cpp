@@ -239,8 +239,8 @@ class Comparison {
     if (!item.problem->told->is_relapse || *alert.resolved_at - alert.pending_since > 2 * window ||
         item.problem->record->key.family == ProblemKind::kProposedRepair)
       return own.has_ending_alert ? kEndTogether : Duration(0);
-    return shown.stage.impact > Impact::kSlow ? std::min<Duration>(kEmergencyIsOver, window)
-                                              : window;
+    const auto impact = std::max(shown.stage.impact, item.report().stage.impact);
+    return impact > Impact::kSlow ? std::min<Duration>(kEmergencyIsOver, window) : window;
   }
 
   std::span<const RoutedProblem> problems_;

@@ -3,6 +3,8 @@
 #include <chrono>
 #include <vector>
 
+#include "alert/problem/relations.hpp"
+
 namespace etcdmon::alert {
 
 namespace {
@@ -25,13 +27,20 @@ struct Expectation {
 };
 using Expectations = std::vector<Expectation>;
 
-void expect(const RoutedProblem& known, const Told& told, Impact most, Item item,
+// The measurements of effects lag behind their cause, also if a message has left it out since. A
+// member that kept failing is reported for much longer than that.
+bool lingers(const RoutedProblem& cause, const Report& report, Timer& timer) {
+  return report.phase >= Phase::kEnding &&
+         (cause.record->is_consequence() ||
+          timer.waits_until(report.alert->cleared_at.value_or(timer.now().wall) + kFades));
+}
+
+void expect(const RoutedProblem& known, const Told& told, Impact most, Item item, Timer& timer,
             Expectations& all) {
   for (const auto& shown : told.alerts) {
     if (!shown.is_open() && told.is_known()) continue;
     const auto& report = *known.alert(shown.id).report;
-    // The measurements of effects lag behind their cause, also if a message has left it out since.
-    const bool is_ending_cause = &known != item.problem && report.phase >= Phase::kEnding;
+    const bool is_ending_cause = &known != item.problem && lingers(known, report, timer);
     all.push_back(
         {&shown, told.at.wall, most, report.alert->rule == item.report().alert->rule,
          is_ending_cause ? std::max(shown.stage.impact, report.stage.impact) : shown.stage.impact});
@@ -50,12 +59,12 @@ bool stays_away(Item item, const Told& told) {
          });
 }
 
-Expectations expectations_of(Item item, const Reader& reader, const Policy& policy) {
+Expectations expectations_of(Item item, const Reader& reader, const Policy& policy, Timer& timer) {
   Expectations all;
   const auto& report = item.report();
   if (const auto* const own = reader.known(*item.problem);
       own != nullptr && !stays_away(item, *own))
-    expect(*item.problem, *own, Impact::kWrongData, item, all);
+    expect(*item.problem, *own, Impact::kWrongData, item, timer, all);
   if (item.problem->stands_alone()) return all;
   for (const auto* const other : reader.related_in(item.problem->record->cluster)) {
     const auto* const told = reader.known(*other);
@@ -70,7 +79,7 @@ Expectations expectations_of(Item item, const Reader& reader, const Policy& poli
       // One outage is one page, also if its cause is found later. The page gets the new answer.
       if (relation.is_its_outage && policy.is_pager()) most = Impact::kWrongData;
     }
-    if (most) expect(*other, *told, *most, item, all);
+    if (most) expect(*other, *told, *most, item, timer, all);
   }
   return all;
 }
@@ -132,7 +141,7 @@ bool knows_answer(Item item, const Reader& reader) {
 }
 
 std::optional<News> compare(Item item, const Reader& reader, const Policy& policy, Timer& timer) {
-  const auto expected = expectations_of(item, reader, policy);
+  const auto expected = expectations_of(item, reader, policy, timer);
   if (expected.empty()) return News::kNew;
   Stage worst{.severity = severity_given(item, reader)};
   double by_same_rule = 0;
@@ -175,7 +184,7 @@ bool waits_for_dedup_window(Item item, const Told& told, const Policy& policy, T
       report.impact_on_requests() > Impact::kNone || report.stage.severity > before->stage.severity)
     return false;
   Expectations sent;
-  expect(*item.problem, told, Impact::kWrongData, item, sent);
+  expect(*item.problem, told, Impact::kWrongData, item, timer, sent);
   if (has_other_answer(item, sent, timer) && !has_answer(told, report.answer)) return false;
   return timer.waits_until(told.at.steady + policy.dedup_window);
 }
