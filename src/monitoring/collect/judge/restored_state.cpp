@@ -51,10 +51,12 @@ void restore_revisions(const Restored& firing) {
 
 void restore_starts(const Restored& firing) {
   firing.member.starts.recent.assign(kManyFailures, firing.since);
+  firing.member.earlier_failures = {firing.since, firing.alert.summary};
 }
 
 void restore_outages(const Restored& firing) {
   firing.member.outages.assign(kManyFailures, ShortOutage{firing.since, firing.since});
+  firing.member.earlier_failures = {firing.since, firing.alert.summary};
   firing.member.stalls.flaps_until = firing.now + kStallWindow;
 }
 

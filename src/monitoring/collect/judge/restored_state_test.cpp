@@ -1,3 +1,5 @@
+#include <algorithm>
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -46,6 +48,23 @@ TEST(RestoredState, OneStallShowsThatAMemberIsStillFlapping) {
     cluster.run(11);
     EXPECT_EQ(cluster.problems(), after == 20 ? "MemberFlapping(b)" : "");
   }
+}
+
+TEST(RestoredState, DoesNotInventANumberOfRestarts) {
+  const Now now{SteadyTime(1'000s), WallTime(1'000h)};
+  model::Alert firing;
+  firing.rule = "CrashLoop";
+  firing.summary = "as saved";
+  firing.labels = std::map<std::string, std::string>{{"member_id", to_hex(MemberId{2})}};
+  firing.firing_since = now.wall - 1min;
+  test::TestCluster cluster(3);
+  cluster.restore(make_judge_state({firing}, now));
+  cluster["b"].mode = test::Mode::kDead;
+  cluster.run(10);
+  const auto& verdicts = cluster.assessment.verdicts;
+  const auto loop = std::ranges::find(verdicts, model::Check::kCrashLoop, &model::Verdict::check);
+  ASSERT_NE(loop, verdicts.end());
+  EXPECT_EQ(loop->summary, firing.summary);
 }
 
 }  // namespace

@@ -350,7 +350,9 @@ void report_failures(const CheckContext& context, const Subject& subject,
                   {},
                   since});
   };
-  const auto has = [&name](std::string_view failed, std::size_t times) {
+  const auto has = [&](std::string_view failed, std::size_t times) {
+    const auto& earlier = member.earlier_failures;
+    if (earlier && context.input.now - earlier->at < kFailureWindow) return earlier->summary;
     return fmt::format("{} has {} {} within 15 minutes.", name, failed, how_often(times));
   };
   const auto loop_starts = last_series(starts, std::identity());

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "base/clock.hpp"
@@ -50,6 +51,13 @@ struct ShortOutage {
   std::optional<SteadyTime> ended;
   bool refused = false;  ///< its host refused connections, so its process had ended
   bool silent = false;   ///< it did not close its connection, so its process had not ended
+};
+
+/// Failures that an alert had reported before the monitor restarted. Their number and times are not
+/// known, so StartMemory::recent or the outages have placeholders with this time.
+struct EarlierFailures {
+  SteadyTime at;
+  std::string summary;
 };
 
 /// Times of some seconds in which a member ran, but could not serve requests.

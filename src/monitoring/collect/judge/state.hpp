@@ -97,6 +97,7 @@ struct MemberMemory {
   PageMemory page;
   StartMemory starts;
   std::vector<ShortOutage> outages;  ///< of the last 15 minutes, oldest first (stability.cpp)
+  std::optional<EarlierFailures> earlier_failures;
   StallMemory stalls;
   ElectionCounter elections;
   std::optional<TransferCounter> transfers;
