@@ -82,7 +82,7 @@ class LostInputs(MonitorCase):
         self.start()
         self.wait("the empty rule file", lambda: "rules.yml is empty" in self.own_alerts().get("FileUnusable", ""))
         url.unlink()
-        self.wait("the secret", lambda: str(url) in self.own_alerts().get("FileUnusable", ""))
+        self.wait("the secret", lambda: "url_file" in self.own_alerts().get("FileUnusable", ""))
         self.wait("both servers", lambda: {"HistoryDelayed", "RedisUnavailable"} <= self.own_alerts().keys())
 
     def test_a_certificate_on_a_share_that_hangs(self):

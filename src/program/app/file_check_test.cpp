@@ -49,8 +49,8 @@ TEST_F(MonitorFiles, AFileThatWouldFailTheNextStartIsAProblemUntilItIsBack) {
   FileCheck check(request, load_settings(request));
   EXPECT_EQ(check.problems(), "");
   std::filesystem::remove(password);
-  EXPECT_THAT(check.problems(), testing::HasSubstr(password));
-  EXPECT_THAT(check.problems(), testing::HasSubstr(password));
+  EXPECT_THAT(check.problems(), testing::HasSubstr("password_file"));
+  EXPECT_THAT(check.problems(), testing::HasSubstr("password_file"));
   write("password", "another");
   EXPECT_EQ(check.problems(), "");
 }
@@ -61,7 +61,7 @@ TEST_F(MonitorFiles, AFileMayBeLostBeforeTheFirstCheck) {
       request_for("etcd: {endpoints: [a:1], user: a, password_file: '" + password + "'}");
   FileCheck check(request, load_settings(request));
   std::filesystem::remove(password);
-  EXPECT_THAT(check.problems(), testing::HasSubstr(password));
+  EXPECT_THAT(check.problems(), testing::HasSubstr("password_file"));
 }
 
 TEST_F(MonitorFiles, RulesAreMissingIfTheirFileIsEmptyOrGone) {
