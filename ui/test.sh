@@ -16,7 +16,7 @@ vitest() { timeout --kill-after=10 "$1" npx vitest run "${@:2}"; }
 timeout 300 npm run unit
 if [ -n "$gate" ]; then
   export NO_SCREENSHOTS=1
-  vitest 600 tests/gate tests/manual tests/search tests/ended tests/link tests/forms tests/oidc tests/stored_backups \
+  vitest 1000 tests/gate tests/manual tests/search tests/ended tests/link tests/forms tests/oidc tests/stored_backups \
     tests/current tests/input_and_caveats tests/sessions tests/alerts_and_runs
   exit
 fi

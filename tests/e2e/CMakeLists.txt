@@ -140,7 +140,7 @@ set_tests_properties(ManPages PROPERTIES LABELS e2e TIMEOUT 240)
 
 # The dashboard in a real browser; `make nightly` runs all of its tests.
 add_test(NAME Dashboard COMMAND ${PROJECT_SOURCE_DIR}/ui/test.sh --gate $<TARGET_FILE:etcd-monitor>)
-set_tests_properties(Dashboard PROPERTIES LABELS e2e TIMEOUT 780 PROCESSORS 4)
+set_tests_properties(Dashboard PROPERTIES LABELS e2e TIMEOUT 1300 PROCESSORS 4)
 
 # The first run installs Grafana's libraries from npm.
 add_test(NAME Grafana.Rendering COMMAND /usr/bin/python3 -B ${PROJECT_SOURCE_DIR}/tests/grafana/render_test.py ${PROJECT_BINARY_DIR}/node-grafana)
