@@ -201,6 +201,17 @@ TEST(FixedFailures, StayFixed) {
       // A second cut link causes an election.
       random_steps(4915),
       random_steps(12555),
+      // A silence ends between two elections.
+      random_steps(400949),
+      random_steps(401882),
+      random_steps(500549),
+      random_steps(502319),
+      random_steps(503051),
+      random_steps(504040),
+      // A defragmentation begins while requests are failing.
+      random_steps(502070),
+      random_steps(504028),
+      random_steps(505924),
       // The link between the two members that run is repaired.
       {{0s, kCutLink, 2}, {600s, kStop, 1}, {600s, kHealNetwork, 0}, {760s, kIsolate, 3}}};
   for (const auto& steps : table) {

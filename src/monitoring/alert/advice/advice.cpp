@@ -239,6 +239,8 @@ Advice advise(const AdviceCase& about) {
 std::string title_for(const model::Alert& alert, const AdviceFacts& facts) {
   const auto* const cause = find_blame(alert, facts);
   if (cause == nullptr) return {};
+  // A long defragmentation has its own alert. A short one has begun long after this problem.
+  if (cause->kind == model::CauseKind::kDefragmentation) return {};
   // A disk that is merely slow does not make requests fail.
   if (cause->kind == model::CauseKind::kDisk && !cause->blocks &&
       impact_of(alert.rule, alert.subject) > model::Impact::kSlow)

@@ -118,8 +118,11 @@ model::NotifiedAlert to_notified(const Report& report, bool follows_outage) {
   out.incident_id = report.incident.id;
   out.page = report.incident.page;
   const auto* const rule = find_rule(out.rule);
-  // A text that counts repeated failures holds between two of them.
-  const bool has_stopped = report.phase == Phase::kEnding && rule != nullptr && !rule->recurs();
+  // A text that counts repeated failures or elections holds between two of them.
+  const bool counts =
+      rule != nullptr && (rule->recurs() || (counts_past(rule->problem) &&
+                                             report.alert->evidence == model::Evidence::kFound));
+  const bool has_stopped = report.phase == Phase::kEnding && rule != nullptr && !counts;
   if (!report.fires() || has_stopped) {
     out.summary = has_stopped ? ending_text(out.rule, out.subject) : report.end;
     if (const auto& tolerated = report.failures_tolerated)

@@ -41,6 +41,16 @@ bool is_fading(Item item, const Policy& policy, WallTime now) {
          !(policy.is_program() && is_known_alert(item));
 }
 
+// A rule that counts events finds its problem also between two of them. A reader who would have
+// been told of it, had it not been muted, is told then.
+bool is_owed(Item item) {
+  const auto& alert = *item.report().alert;
+  const auto* const told = item.problem->told;
+  return item.alert->was_muted && counts_past(item.problem->record->key.family) &&
+         alert.evidence == model::Evidence::kFound &&
+         (told == nullptr || told->at.wall < alert.firing_since);
+}
+
 // The large database of a member that is down does not delay the end for the others.
 bool may_hold(Item item, const Policy& policy, WallTime now) {
   const auto phase = item.report().phase;
@@ -256,7 +266,7 @@ class Comparison {
 }  // namespace
 
 bool is_present(Item item, const Policy& policy, WallTime now) {
-  return item.report().phase == Phase::kPresent && !is_fading(item, policy, now);
+  return (item.report().phase == Phase::kPresent || is_owed(item)) && !is_fading(item, policy, now);
 }
 
 bool continues(Item ended, const Policy& policy, WallTime now) {

@@ -195,6 +195,11 @@ Reach GroupRouting::reach_of(const Alert& alert, const Policy& policy, bool& is_
 }
 
 std::vector<RoutedProblem> GroupRouting::problems_for(const Policy& policy) const {
+  const auto was_muted = [this](const model::Alert& alert) {
+    const auto at = alert.firing_since.value_or(now_.wall);
+    return !rules_.silences.matching(*alert.labels, at).empty() ||
+           !muting_times(rules_.options, route_, at).empty();
+  };
   std::vector<RoutedProblem> routed;
   routed.reserve(problems_.size());
   ReaderId reader{policy.channel};
@@ -211,7 +216,8 @@ std::vector<RoutedProblem> GroupRouting::problems_for(const Policy& policy) cons
       RoutedAlert one{.report = alert.report,
                       .labels = &*own->labels,
                       .reach = reach_of(alert, policy, is_alone),
-                      .acknowledged = alert.acknowledged};
+                      .acknowledged = alert.acknowledged,
+                      .was_muted = alert.report->phase == Phase::kEnding && was_muted(*own)};
       // An alert stays with what the channel was told, also if its route has changed.
       const auto* const told = told_to(own->id);
       if (told != nullptr && told->find_open(own->id) != nullptr) is_alone = true;

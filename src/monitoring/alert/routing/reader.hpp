@@ -28,6 +28,7 @@ struct RoutedAlert {
   const promql::Labels* labels = nullptr;  ///< with those of its cluster
   Reach reach = Reach::kNone;
   std::optional<Acknowledged> acknowledged{};
+  bool was_muted = false;  ///< by a silence or a mute time when it fired; only known while it ends
 
   const std::string& id() const { return report->alert->id; }
 };
