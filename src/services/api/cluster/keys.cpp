@@ -113,7 +113,8 @@ void write_value(JsonWriter& out, const wire::KeyValue& kv) {
   const bool secret = etcd::is_secret(kv);
   out.member("size_bytes", kv.value().size()).member("redacted", secret);
   const auto object = secret ? Result<std::string>(Error{}) : snapshot::kubernetes_json(kv.value());
-  if (secret || object) {
+  // Clients that parse JSON may round its numbers, so they get the stored text too.
+  if (secret || (object && !kv.value().starts_with('{'))) {
     out.key("value").null().key("value_base64").null();
   } else {
     write_bytes(out, "value", kv.value());

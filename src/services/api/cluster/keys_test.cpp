@@ -119,6 +119,7 @@ TEST_F(KeysTest, ShowsTextBytesAndObjectsButNoSecrets) {
   EXPECT_EQ(keys[1]["value"], nullptr);
   EXPECT_EQ(keys[1]["value_base64"], "/w==");
   EXPECT_EQ(keys[2]["object"]["kind"], "X");
+  EXPECT_EQ(keys[2]["value"].get<std::string>().size(), keys[2]["size_bytes"]);
   EXPECT_EQ(keys[3]["value"], "<b>");
   EXPECT_EQ(this->page("key=text")["keys"].size(), 1U);
   for (const auto* word : {"=true", "=True", "=1", "=yes", ""}) {

@@ -16,6 +16,10 @@ function textOf(key: Key): string {
   return key.value ?? (key.object ? JSON.stringify(key.object, null, 2) : `base64:${key.value_base64}`);
 }
 
+/** Compact JSON is indented, unless that would change more than its white space. */
+const shownText = (key: Key): string =>
+  key.object && JSON.stringify(key.object) === key.value?.trim() ? JSON.stringify(key.object, null, 2) : textOf(key);
+
 export type KeyName = Pick<Key, "key" | "key_base64">;
 
 export const NAME_ROOM = 72;
@@ -47,7 +51,7 @@ function Content({ of }: { of: Key }) {
         {of.create_revision}
         {of.lease_hex && `, lease ${of.lease_hex}`}
       </p>
-      {of.redacted ? <p className="section">The value is redacted.</p> : <pre>{textOf(of)}</pre>}
+      {of.redacted ? <p className="section">The value is redacted.</p> : <pre>{shownText(of)}</pre>}
     </>
   );
 }
