@@ -72,7 +72,7 @@ test("says who did what", async () => {
     "ann logged in with a password succeeded",
     /ben tried to stop all repairs .*refused: not permitted/,
     "ben logged out everywhere succeeded",
-    'ann created a silence of cluster="prod-eu" for 2h Reason: <b>new disks</b> succeeded',
+    "ann created a silence for 2 h Alerts in prod-eu Reason: <b>new disks</b> succeeded",
     "created the token ci as operator",
     "changed the roles of ben from viewer to operator",
   ])

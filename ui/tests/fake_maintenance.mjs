@@ -120,7 +120,9 @@ export class FakeMaintenance {
   plan({ cluster, members }) {
     const each = this.clusters.find((row) => row.name === cluster);
     const work = this.work(each, null, 60, 0, false);
-    const chosen = work.members.filter(({ id_hex: id }) => !members || members.includes(id));
+    const chosen = work.members.filter(
+      ({ id_hex: id, name }) => !members || members.includes(id) || members.includes(name),
+    );
     const up = each.members.length;
     const spare = up - Math.floor(up / 2) - 2;
     const text = spare > 0 ? `${spare} more members can fail.` : "One more failure stops the cluster.";

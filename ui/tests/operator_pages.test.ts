@@ -48,6 +48,16 @@ test("Keys drills down to a value, and up again", async () => {
   await expectUsable(page, "keys-level");
 });
 
+test("a value is shown and copied as it is stored, also if the browser would round its numbers", async () => {
+  const value = '{"id":12345678901234567891,"price":1.10}';
+  await put("/exact/id", value);
+  const page = await open("keys?prefix=/exact/");
+  await page.getByRole("button", { name: "id", exact: true }).click();
+  await page.getByRole("button", { name: "Copy value" }).click();
+  expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(value);
+  expect(await page.locator("dialog pre").innerText()).toBe(value);
+});
+
 test("the keys of an open prefix leave the page when they are deleted", async () => {
   await put("/old/first");
   const page = await open("keys?prefix=/old/");
@@ -127,4 +137,6 @@ test("a member that is down gets one silence, which one press ends", async () =>
   await page.getByText("Silenced by ann").waitFor();
   await page.getByRole("button", { name: "End silence" }).click();
   await expect.poll(active, PATIENT).toEqual([]);
+  await page.goto(page.url().replace(/\/ui\/.*/, "/ui/audit?who=ann"));
+  await page.getByRole("row", { name: /ann \(.*created a silence for .* on infra3 in prod-eu/ }).waitFor();
 });

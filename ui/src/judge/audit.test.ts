@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { AuditEntry } from "../data/types";
-import { auditClient, auditFailure } from "./audit";
+import { auditClient, auditFailure, auditScope, auditUser } from "./audit";
 
 test.each([
   [{ status: 303, why: null }, undefined],
@@ -20,3 +20,20 @@ test.each([
   ["[::1]:53214", "[::1]"],
   ["this machine", "this machine"],
 ])("the client %s is %s", (remote, text) => expect(auditClient({ remote } as AuditEntry)).toBe(text));
+
+test.each([
+  [{ who: null, status: 201, details: { by: "bob" } }, "bob (no login)"],
+  [{ who: "local", status: 201, details: { by: "bob" } }, "bob (local)"],
+  [{ who: "ann", status: 201, details: { by: "bob" } }, "ann"],
+  [{ who: null, status: 201, details: {} }, "an operator"],
+  [{ who: null, status: 401, details: {} }, "anonymous"],
+])("the user of %j is %s", (entry, text) => expect(auditUser(entry as AuditEntry)).toBe(text));
+
+test.each([
+  [undefined, undefined],
+  ['alertname=~"A|B", cluster="demo", subject=~"|m1"', "A and B on m1 in demo"],
+  ['cluster="demo", team!="a"', 'cluster="demo", team!="a"'],
+  ['cluster="demo", alertname=~"A|', 'cluster="demo", alertname=~"A|'],
+])("a silence of %s mutes %s", (matchers, text) =>
+  expect(auditScope({ details: { matchers } } as unknown as AuditEntry)).toBe(text),
+);

@@ -1,6 +1,7 @@
 // The words for the user, the client and the result of an entry of the audit log.
 import type { AuditEntry } from "../data/types";
 import { UNKNOWN } from "../text/units";
+import { scopeOf, scopeText } from "./silence";
 
 const REFUSALS: Record<string, string> = {
   no_credentials: "not logged in",
@@ -14,9 +15,17 @@ const REFUSALS: Record<string, string> = {
   throttled: "too many attempts",
 };
 
-/** The monitor records a change without a login as made by "an operator". A refused request may come from anyone. */
-export const auditUser = ({ who, status }: AuditEntry): string =>
-  who ?? (status !== null && status >= 400 ? "anonymous" : "an operator");
+/** Without a login, a form or a command may give a name. A refused request may come from anyone. */
+export function auditUser({ who, status, details: { by } }: AuditEntry): string {
+  if (who === null) return by ? `${by} (no login)` : status !== null && status >= 400 ? "anonymous" : "an operator";
+  return who === "local" && by ? `${by} (local)` : who;
+}
+
+/** What a silence mutes, in the words of the list of silences; undefined for other entries. */
+export function auditScope({ details: { matchers } }: AuditEntry): string | undefined {
+  const scope = scopeOf(matchers?.match(/\w+[=!~]+"(?:[^"\\]|\\.)*"/g) ?? []);
+  return matchers && (scope.others.length === 0 && matchers.endsWith('"') ? scopeText(scope) : matchers);
+}
 
 /** Without the port, which differs for each connection. */
 export const auditClient = ({ remote }: AuditEntry): string => remote.replace(/:\d+$/, "") || UNKNOWN;

@@ -11,7 +11,7 @@ import { usePageTitle } from "../components/title";
 import { MINUTE, useNow } from "../data/page";
 import { useRights } from "../data/rights";
 import type { AuditEntry } from "../data/types";
-import { auditClient, auditFailure, auditUser } from "../judge/audit";
+import { auditClient, auditFailure, auditScope, auditUser } from "../judge/audit";
 
 const TYPES = [
   { value: "", text: "All" },
@@ -27,6 +27,7 @@ const RESULTS = [
 
 function Row({ entry, now }: { entry: AuditEntry; now: number }) {
   const failure = auditFailure(entry);
+  const scope = auditScope(entry);
   const reason = entry.details.reason ?? entry.details.comment;
   return (
     <tr>
@@ -36,6 +37,7 @@ function Row({ entry, now }: { entry: AuditEntry; now: number }) {
       <td className={entry.who === null ? "muted" : undefined}>{auditUser(entry)}</td>
       <td className="wrap" title={`${entry.what} ${entry.target}`}>
         <Path text={entry.text} />
+        {scope && <div className="second">{scope}</div>}
         {reason && <div className="second">Reason: {reason}</div>}
       </td>
       <td className={failure ? "wrap" : "muted"}>

@@ -49,7 +49,8 @@ void write_entry(JsonWriter& out, const store::AuditEntry& entry) {
 
 // As the dashboard shows it. A refused request may come from anyone.
 std::string shown_user(const store::AuditEntry& entry) {
-  if (!entry.who.empty()) return to_lower(entry.who);
+  const auto given = details_of(entry)["by"];
+  if (!entry.who.empty() || !given.empty()) return to_lower(entry.who + " " + given);
   return entry.status >= 400 ? "anonymous" : "an operator";
 }
 
@@ -61,7 +62,7 @@ struct AuditFilter {
 
   bool is_empty() const { return part_of_user.empty() && type.empty() && !only_failed; }
   bool matches(const store::AuditEntry& entry) const {
-    return shown_user(entry).find(part_of_user) != std::string::npos &&
+    return (part_of_user.empty() || shown_user(entry).find(part_of_user) != std::string::npos) &&
            (!only_failed || has_failed(entry)) && (type.empty() || action_of(entry).type == type);
   }
 };

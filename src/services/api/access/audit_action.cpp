@@ -11,12 +11,13 @@
 
 #include "api/http/parameters.hpp"
 #include "base/trim.hpp"
+#include "base/units.hpp"
 
 namespace etcdmon::api {
 
 namespace {
 
-constexpr std::size_t kLongestDetail = 256;
+constexpr std::size_t kLongestDetail = 512;
 constexpr std::size_t kLargestBody = 64U << 10U;
 
 struct Wording {
@@ -51,9 +52,9 @@ constexpr auto kWordings = std::to_array<Wording>({
     {"POST", "/api/v1/incidents/*/ack", "alert", "acknowledged", "acknowledge", "the incident {id}"},
     {"POST", "/api/v1/incidents/*/notes", "alert", "added", "add", "a note to the incident {id}"},
     {"POST", "/api/v1/losses/*/accept", "alert", "accepted", "accept", "the loss of data {id}[ on {cluster}]"},
-    {"POST", "/api/v1/silences", "alert", "created", "create", "a silence[ of {matchers}][ for {for}]"},
+    {"POST", "/api/v1/silences", "alert", "created", "create", "a silence[ for {for}]"},
     {"POST", "/api/v2/silences", "alert", "created or changed", "create or change", "a silence"},
-    {"DELETE", "/api/v1/silences/*", "alert", "ended", "end", "the silence {id}[ of {matchers}]"},
+    {"DELETE", "/api/v1/silences/*", "alert", "ended", "end", "the silence {id}"},
     {"DELETE", "/api/v2/silence/*", "alert", "ended", "end", "the silence {id}"},
     {"POST", "/api/v1/alerts/dead-letters/*/retry", "alert", "retried", "retry", "the undelivered notification {id}"},
     {"DELETE", "/api/v1/alerts/dead-letters/*", "alert", "dropped", "drop", "the undelivered notification {id}"},
@@ -143,6 +144,10 @@ AuditDetails words_of(const store::AuditEntry& entry) {
   if (words.contains("everywhere")) words["everywhere"] = "everywhere";
   if (const auto kind = words.find("kind"); kind != words.end())
     std::ranges::replace(kind->second, '_', ' ');
+  if (const auto length = words.find("for"); length != words.end()) {
+    if (const auto parsed = parse_duration(length->second))
+      length->second = human_duration(*parsed);
+  }
   if (entry.how == "password") words["credential"] = "a password";
   if (entry.how == "link") words["credential"] = "a link";
   if (entry.how == "jwt") words["credential"] = "single sign-on";
@@ -158,8 +163,10 @@ bool is_dry_run(const store::AuditEntry& entry) {
 }  // namespace
 
 AuditDetails details_of(const net::Request& request) {
-  auto details = fields_of(request.body, {"cluster", "channel", "type", "member", "members",
-                                          "metric", "for", "reason", "comment"});
+  auto details =
+      fields_of(request.body, {"cluster", "channel", "type", "member", "members", "metric", "for",
+                               "reason", "comment", "by", "created_by"});
+  if (auto author = details.extract("created_by")) details["by"] = std::move(author.mapped());
   if (const auto cluster = request.parameter("cluster")) details["cluster"] = *cluster;
   if (boolean_parameter(request, "everywhere").value_or(false)) details["everywhere"] = "true";
   return details;

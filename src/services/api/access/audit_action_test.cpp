@@ -53,6 +53,10 @@ TEST(AuditAction, SaysWhatWasDone) {
        {},
        "alert",
        "previewed a silence"},
+      {{.what = "POST", .target = "/api/v1/silences", .status = 201},
+       {{"for", "1800s"}},
+       "alert",
+       "created a silence for 30 min"},
       {{.what = "GET", .target = "/api/v1/config", .status = 403},
        {},
        "other",
@@ -83,9 +87,11 @@ TEST(AuditAction, HasWordsForEveryChangeOfTheApi) {
 TEST(AuditDetails, AreOnlyTheFieldsThatSayWhatARequestIsAbout) {
   net::Request request;
   request.query = {{"cluster", "prod"}, {"token", "abc"}};
-  request.body = R"({"reason": "why", "members": ["a", "b"], "password": "abc", "for": 5})";
-  EXPECT_EQ(details_of(request),
-            (AuditDetails{{"cluster", "prod"}, {"members", "a, b"}, {"reason", "why"}}));
+  request.body = R"({"reason": "why", "members": ["a", "b"], "password": "abc", "for": 5,
+                     "created_by": "bob"})";
+  EXPECT_EQ(
+      details_of(request),
+      (AuditDetails{{"by", "bob"}, {"cluster", "prod"}, {"members", "a, b"}, {"reason", "why"}}));
   net::Response response;
   response.body = R"({"kind": "defragment", "reason": "that of the repair, not of its approval"})";
   EXPECT_EQ(details_of(response), (AuditDetails{{"kind", "defragment"}}));

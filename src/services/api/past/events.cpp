@@ -50,8 +50,9 @@ store::EventLogEntry event_of(const store::AuditEntry& entry) {
   detail.member("what", what_of(entry)).member("target", entry.target);
   detail.member("status", entry.status != 0 ? std::optional(entry.status) : std::nullopt);
   detail.member_or_null("why", entry.why).end_object();
-  auto text = login ? fmt::format("login from {}", entry.remote)
-                    : fmt::format("{} {}", what_of(entry), entry.target);
+  auto text =
+      fmt::format("{} {}", entry.who.empty() ? "Someone" : entry.who, action_of(entry).text);
+  if (login) text += " from " + entry.remote;
   if (refused) text += entry.why.empty() ? ": refused" : fmt::format(": refused, {}", entry.why);
   const bool failed = !refused && !entry.why.empty();
   if (failed) text += fmt::format(": failed, {}", entry.why);

@@ -168,7 +168,7 @@ TEST_F(EventsTest, AnActionThatFailedIsAWarning) {
             .why = "not delivered"}};
   const auto admin = test::caller_on("*", {auth::Action::kRead, auth::Action::kAdmin});
   const auto event = json::parse(ask("?type=action", admin).body)["events"][0];
-  EXPECT_EQ(event["text"], "POST /api/v1/alerts/test: failed, not delivered");
+  EXPECT_EQ(event["text"], "Someone tried to send a test message: failed, not delivered");
   EXPECT_EQ(event["severity"], "warning");
 }
 
@@ -194,7 +194,7 @@ TEST_F(EventsTest, IncludesTheAuditLogForAdministrators) {
   EXPECT_EQ(event, json::parse(R"json({
     "at": "2025-10-09T08:51:50Z", "type": "action", "severity": "warning", "cluster": null,
     "member_id": null, "member_id_hex": null, "member": null, "subject": "ann",
-    "text": "POST /api/v1/silences: refused",
+    "text": "ann tried to create a silence: refused",
     "detail": {"how": "password", "remote": "10.0.0.7:5", "what": "POST",
                "target": "/api/v1/silences", "status": 403, "why": null}
 })json"));

@@ -7,6 +7,7 @@ import { Loading, ProblemText } from "../../components/block";
 import { Link } from "../../components/link";
 import { Name } from "../../components/name";
 import { Pick } from "../../components/pick";
+import { Prose } from "../../components/prose";
 import { QuorumBar } from "../../components/quorum_bar";
 import { ReadOnly } from "../../components/read_only";
 import { Sign, toneOf } from "../../components/sign";
@@ -137,7 +138,9 @@ function Effect({ plan, end }: { plan: MaintenancePlan; end: string }) {
         <ul className="lines">
           {plan.not_sent.map(({ rule, text }) => (
             <li key={rule} title={rule}>
-              <span>{text}</span>
+              <span>
+                <Prose text={text} />
+              </span>
             </li>
           ))}
         </ul>
@@ -165,6 +168,12 @@ function Effect({ plan, end }: { plan: MaintenancePlan; end: string }) {
 const HOUR = 3_600_000;
 
 /** `children` are shown above the form. */
+/** The audit log shows what the request names, and people know a member by its name. */
+function uniqueName(id: string, members: readonly { id_hex: string | null; name: string | null }[]): string {
+  const name = members.find((member) => member.id_hex === id)?.name;
+  return name && members.filter((member) => member.name === name).length === 1 ? name : id;
+}
+
 export function ChooseMaintenance({ cluster, children }: { cluster: string; children: ReactNode }) {
   usePageTitle(`Maintenance · ${cluster}`);
   const may = useRights().may("alert", cluster);
@@ -185,7 +194,7 @@ export function ChooseMaintenance({ cluster, children }: { cluster: string; chil
   const members = chosen ? ids.filter((id) => chosen.has(id)) : ids;
   const wanted: NewMaintenance = {
     cluster,
-    ...(members.length < ids.length ? { members } : {}),
+    ...(members.length < ids.length ? { members: members.map((id) => uniqueName(id, all.plan?.members ?? [])) } : {}),
     ...(isLater && !Number.isNaN(times.start) ? { starts_at: new Date(times.start).toISOString() } : {}),
     ...(length === "" ? { until: Number.isNaN(times.end) ? "" : new Date(times.end).toISOString() } : { for: length }),
   };
