@@ -100,8 +100,7 @@ test("plan work on one member", async () => {
   await page.keyboard.press("Enter");
   await pressUntil(page, "Tab", "End maintenance");
   await page.keyboard.press("Enter");
-  await page.getByRole("heading", { name: "Start maintenance on edge-011" }).waitFor();
-  await page.getByRole("link", { name: "Maintenance has ended." }).waitFor();
+  await page.getByRole("heading", { name: "Maintenance has ended." }).waitFor();
   expect(errors()).toEqual([]);
   await page.context().close();
 });

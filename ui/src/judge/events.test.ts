@@ -66,3 +66,9 @@ test("a benchmark is marked at its start", () => {
   const [mark] = marksOf([event(21, "benchmark_ended", "write", { started_at: time(20) })]);
   expect(mark?.at).toBe(Date.parse(time(20)));
 });
+
+test("a benchmark whose start is unknown is marked as ended", () => {
+  expect(marksOf([event(21, "benchmark_ended")])).toMatchObject([
+    { at: Date.parse(time(21)), text: "benchmark ended" },
+  ]);
+});

@@ -54,6 +54,7 @@ const GOOD = new Set(["alert_resolved", "member_up", "alarm_cleared", "notificat
 
 function eventTone(event: Event): Tone {
   if (GOOD.has(event.type)) return "ok";
+  if (event.type === "alert_pending") return "info";
   return event.severity === "critical" ? "crit" : event.severity === "warning" ? "warn" : "info";
 }
 
@@ -101,6 +102,7 @@ function pastText(event: Event, events: readonly Event[], ended: readonly Alert[
 /** The logged text of a notification does not name its channel. */
 function textOf(event: Event): string {
   const { type, subject: channel, text } = event;
+  if (type === "alert_pending") return `Pending: ${text}`;
   if (!type.startsWith("notification_")) return text;
   if (type !== "notification_delivered") return `Could not notify ${channel}: ${text}`;
   const [rule, subject, news] = ["rule", "subject", "news"].map((name) => textIn(event, name));
@@ -203,7 +205,8 @@ const LABELS: Record<string, (event: Event) => string> = {
   leader_changed: () => "new leader",
   leader_lost: () => "no leader",
   defrag_ended: (event) => `${event.member ?? event.subject} defragmented`,
-  benchmark_ended: () => "benchmark",
+  // A list of several types leaves out large details.
+  benchmark_ended: (event) => (textIn(event, "started_at") ? "benchmark" : "benchmark ended"),
   alarm_raised: (event) => `alarm on ${event.subject}`,
 };
 export const MARKED = Object.keys(LABELS).join(",");

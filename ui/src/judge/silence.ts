@@ -162,6 +162,11 @@ export function silencedText(alerts: readonly Alert[], silences: readonly Silenc
   const judged = serious.length > 0 ? serious : alerts.filter((alert) => alert.state === "firing");
   const used = silences.filter((silence) => judged.some((alert) => mutes([silence], alert)));
   if (used.length === 0 || judged.some((alert) => !alert.muted_by)) return undefined;
+  return silenceText(used, now);
+}
+
+/** The same for these silences, of which there is at least one. */
+export function silenceText(used: readonly Silence[], now: number): string {
   const people = [...new Set(used.flatMap((silence) => silence.created_by ?? []))];
   const end = Math.min(...used.map((silence) => parse(silence.ends_at) ?? now));
   return `Silenced${people.length > 0 ? ` by ${list(people)}` : ""} until ${since(end, now)}`;

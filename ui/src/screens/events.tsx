@@ -28,7 +28,7 @@ const KINDS = [
   {
     value: "alerts",
     text: "Alerts",
-    types: "alert_pending,alert_firing,alert_changed,alert_resolved,alarm_raised,alarm_cleared",
+    types: "alert_firing,alert_changed,alert_resolved,alarm_raised,alarm_cleared",
   },
   {
     value: "notifications",

@@ -68,7 +68,7 @@ function Row({ incident, now }: { incident: Incident; now: number }) {
         {incident.is_start_unobserved && <span className="second"> or earlier</span>}
       </td>
       <td className="num">{problemLength(incident) ?? <Age since={began} />}</td>
-      <td className="num">
+      <td className="num" data-before={without ? "Write outage:" : undefined}>
         {without === null ? (
           "unknown"
         ) : without === 0 ? (

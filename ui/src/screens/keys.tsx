@@ -85,12 +85,13 @@ function Levels({ prefix, isTop }: { prefix: string; isTop: boolean }) {
 
 /** A prefix that is written a lot may be too small or too new to be near the top of the table. */
 function MostWritten({ writes }: { writes: WriteHistory | undefined }) {
-  const named = writes?.groups.filter(({ prefix }) => prefix && !prefix.startsWith(OWN_PREFIX)) ?? [];
-  const [top] = named.sort((a, b) => b.rates.writes_per_second - a.rates.writes_per_second);
+  const named = writes?.groups.filter(({ prefix }) => prefix) ?? [];
+  named.sort((a, b) => b.rates.writes_per_second - a.rates.writes_per_second);
+  const top = named.find(({ prefix }) => !prefix?.startsWith(OWN_PREFIX));
   if (!top?.prefix || top.rates.writes_per_second === 0) return null;
   return (
     <>
-      The most written prefix is{" "}
+      {top === named[0] ? "The" : "Apart from the monitor's own keys, the"} most written prefix is{" "}
       <Link href={prefixAddress(top.prefix)}>
         <Name text={printable(top.prefix)} room={40} />
       </Link>

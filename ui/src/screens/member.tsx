@@ -89,6 +89,7 @@ function Details({
   // A connection is "down" since the monitor's last start or attempt, which is not when the member went down.
   const connected = member.link.state === "up" ? parse(member.link.since) : undefined;
   const connection = `${member.link.state}${connected === undefined ? "" : ` since ${since(connected, now)}`}`;
+  const stale = member.responds ? "" : ", when it last responded";
   const scrape = member.metrics_ok
     ? `${size(values.scrape_size_bytes)}, ${age(member.metrics_age_seconds)} ago`
     : (member.metrics_error ?? UNKNOWN);
@@ -105,7 +106,7 @@ function Details({
         ]}
       />
       <Pairs
-        title="Raft"
+        title={`Raft${stale}`}
         pairs={[
           ["Term", integer(member.raft_term)],
           ["Index", integer(member.raft_index)],
@@ -116,7 +117,7 @@ function Details({
         ]}
       />
       <Pairs
-        title="Database"
+        title={`Database${stale}`}
         pairs={[
           [
             "File size",
@@ -322,6 +323,12 @@ function Content({ members, id }: { members: Members; id: string }) {
                 <RuleTag alert={alert} /> {age(secondsSince(alert.firing_since, now))}
               </span>
             ))}
+            {live && finding && (
+              <>
+                {" · "}
+                <Link href={address(cluster)}>See the next step</Link>
+              </>
+            )}
           </p>
           <InfoAlerts cluster={cluster} alerts={own} />
           <MoveLeader cluster={cluster} member={member.id_hex} />

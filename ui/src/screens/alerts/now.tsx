@@ -20,7 +20,7 @@ import type { Alert, Headline, Incident, Rule } from "../../data/types";
 import { wordsOf } from "../../judge/headline";
 import { hasEnded, type OpenIncident, openIncidents, pendingOf } from "../../judge/incidents";
 import { informationalOf, notNotifiedOf } from "../../judge/severity";
-import { groupSilences, isSpecific, mutes } from "../../judge/silence";
+import { groupSilences, isSpecific, mutes, silenceText } from "../../judge/silence";
 import { againstLimit } from "../../judge/values";
 import { currentCause, problemLength } from "../../text/incident";
 import { parse, secondsSince, since } from "../../text/time";
@@ -274,7 +274,9 @@ function Pending({
   onSilence: RowProps["onSilence"];
 }) {
   const [open, setOpen] = useState(false);
-  const waited = secondsSince(alert.pending_since, useNow()) ?? 0;
+  const now = useNow();
+  const silences = useActiveSilences(alert.cluster).filter((silence) => mutes([silence], alert));
+  const waited = secondsSince(alert.pending_since, now) ?? 0;
   const wait = alert.problem_ended_at ? 0 : (rule?.for_seconds ?? 0);
   const countdown =
     wait > waited ? `fires in ${age(wait - waited)}` : rule ? "fires soon" : "fires if the problem lasts";
@@ -303,6 +305,7 @@ function Pending({
           )}
         </td>
         <td colSpan={2} className="num">
+          {silences.length > 0 && <span>{silenceText(silences, now)}</span>}
           <SilenceButtons alerts={[alert, ...related]} canSilence onSilence={onSilence} />
         </td>
       </tr>

@@ -81,7 +81,7 @@ export function StartButton({ cluster, text, settings, isBusy = false }: Props) 
           <input name="clients" inputMode="numeric" defaultValue={clients} placeholder="default" />
         </label>
         <label>
-          Duration
+          Duration <span className="muted">(over 20 s to compare runs)</span>
           <input name="duration" defaultValue={duration} required={duration !== undefined} placeholder="default" />
         </label>
         <label>

@@ -50,7 +50,7 @@ export function Times({ story }: { story: IncidentStory }) {
   const { acknowledgement, impact_after_seconds: impact } = story;
   const began = parse(story.began_at) ?? 0;
   const later = story.is_end_unobserved ? "or later, while the monitor was stopped" : "";
-  const start = impact !== null && impact >= 1 ? `began at ${clock(began + impact * 1000)}` : "";
+  const start = impact !== null && impact >= 1 ? `affected applications from ${clock(began + impact * 1000)}` : "";
   return (
     <dl className="facts five">
       <Step name="Alert sent" began={began} after={story.notified_after_seconds} note={story.notified.join(", ")} />

@@ -1,4 +1,5 @@
 // Planned work that runs or will start: whether the next member may be stopped, and how to do that.
+import { address, go } from "../../address";
 import { HeadlineSection, usePresent } from "../../components/headline";
 import { NextStep } from "../../components/next_step";
 import { OutageNote } from "../../components/outage_note";
@@ -63,6 +64,7 @@ function Time({ work, now }: { work: Maintenance; now: number }) {
             {...(work.state === "planned" ? CANCEL : end)}
             onConfirm={async () => {
               await endMaintenance(id);
+              if (work.state === "running") go(address(null, "maintenance", id));
             }}
           />
           <Question
