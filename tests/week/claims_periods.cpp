@@ -215,9 +215,17 @@ bool is_unacknowledged(const Past& past, Said said) {
   });
 }
 
-// Slow disks are the only simulated cause that can change while its problem continues.
+// Of the simulated causes, cut links are found later than the outage that they cause, and slow
+// disks can change while their problem continues.
 bool has_other_cause(const Past& past, Said /*said*/) {
   constexpr auto kDiagnosedWithin = 3min;
+  const auto is_split = [](State cluster) {
+    return !cluster.has_quorum && std::ranges::any_of(cluster.members, [&](Member one) {
+      return std::ranges::any_of(
+          cluster.members, [&](Member other) { return cluster.is_cut(one.name, other.name); });
+    });
+  };
+  if (past.held(past.now - 1min, past.now, is_split)) return true;
   const auto slow_members = [](State cluster) {
     std::vector<std::string> names;
     for (const auto& member : cluster.members) {

@@ -100,6 +100,10 @@ TEST(OneOutage, IsOnePageAlsoIfItsCauseIsFoundLater) {
     play({{0s, kIsolate, 1}, {0s, kIsolate, 2}}, week);
     EXPECT_THAT(week.inbox().pages(), SizeIs(1)) << week.inbox().report();
     EXPECT_THAT(page_mistakes(week), IsEmpty());
+    const auto messages = week.inbox().notifications("pagerduty");
+    ASSERT_THAT(messages, SizeIs(testing::Gt(1)));
+    EXPECT_EQ(messages[1]->alerts.front().rule, "Partition");
+    EXPECT_LT(messages[1]->created_at - messages[0]->created_at, 1min);
   }
 }
 

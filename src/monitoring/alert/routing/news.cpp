@@ -157,6 +157,10 @@ std::optional<News> compare(Item item, const Reader& reader, const Policy& polic
   const double news_from = by_same_rule > 0 ? kSlowdownAsNews * by_same_rule
                                             : std::max(kVerySlow, kSlowdownAsNews * worst.slowness);
   if (stage.slowness >= news_from && worst.impact <= Impact::kSlow) return News::kSlower;
+  // The cause of an outage updates its page.
+  if (stage.severity == model::Severity::kCritical && policy.is_pager() &&
+      reader.known(*item.problem) == nullptr && known_outage_of(item, reader) != nullptr)
+    return News::kAnswer;
   if (has_other_answer(item, expected, timer) && !knows_answer(item, reader)) return News::kAnswer;
   return std::nullopt;
 }
@@ -190,6 +194,15 @@ bool waits_for_dedup_window(Item item, const Told& told, const Policy& policy, T
 }
 
 }  // namespace
+
+const Told* known_outage_of(Item item, const Reader& reader) {
+  for (const auto& relation : item.report().relations) {
+    if (!relation.is_its_outage) continue;
+    if (const auto* const told = reader.known(item.problem->record->cluster, relation.key))
+      return told;
+  }
+  return nullptr;
+}
 
 std::optional<News> news_about(Item item, const Reader& reader, const Policy& policy,
                                Timer& timer) {

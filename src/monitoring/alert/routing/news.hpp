@@ -46,6 +46,9 @@ class Timer {
   std::optional<SteadyTime> next_due_;
 };
 
+/// What the reader knows of an outage that this problem can have caused; nullptr: nothing.
+const Told* known_outage_of(Item item, const Reader& reader);
+
 /// nullopt: the reader would learn nothing from this alert, or not yet.
 /// Precondition: its problem is present.
 std::optional<News> news_about(Item item, const Reader& reader, const Policy& policy, Timer& timer);

@@ -92,6 +92,11 @@ void assign_pages(const Differences& difference, const Policy& policy, WallTime 
   for (const auto& [item, news] : difference.worse) {
     if (needs_new_page(news)) reader.change(*item.problem).page = pages.open_for(item.report());
   }
+  for (const auto& [item, news] : difference.worse) {
+    if (news != News::kAnswer || has_page(item.problem->told)) continue;
+    if (const auto* const outage = known_outage_of(item, reader))
+      reader.change(*item.problem).page = outage->page;
+  }
   for (const auto item : difference.listed) {
     auto& page = reader.change(*item.problem).page;
     // It may belong to another incident now.
