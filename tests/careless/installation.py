@@ -139,7 +139,7 @@ class Installation(Deployment):
         self.host = self.monitor.host
         self.cluster = {"name": "prod", "distribution": "systemd", **self.access()}
         self.config = {"clusters": [self.cluster], "storage": {"directory": "/var/lib/etcd-monitor"}}
-        self.uses_variables, self.passwords = False, {}
+        self.uses_variables = False
         self.config_path, self.directory, self.repeats_commands = CONFIG, HOME, False
         self.host.environment |= {"HOME": HOME, "NO_COLOR": "1", "GOMAXPROCS": "1"}
         self.host.run(f"mkdir {HOME}")

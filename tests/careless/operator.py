@@ -6,7 +6,7 @@ import time
 
 from rig import crashes
 from rig.clients import Failed, prefix_range
-from rig.operator import Operator
+from rig.terminal import type_in_terminal
 from rig.waiting import poll
 
 from careless.installation import HOME, PATIENCE
@@ -27,9 +27,8 @@ WITH_YES = """etcd-monitor() {
 """
 
 
-class CarelessOperator(Operator):
+class CarelessOperator:
     def __init__(self, accident, circumstances, oracle):
-        super().__init__(accident.site, record=None)
         self._accident, self._site, self._circumstances, self._oracle = accident, accident.site, circumstances, oracle
         self._hosts = [name for host in self._site.network.hosts for name in (host.name, host.address)]
         self._waiting, self._asides, self._undos, self._done = [], [], [], set()
@@ -130,7 +129,7 @@ class CarelessOperator(Operator):
         if with_yes:
             command = WITH_YES + re.sub(r"^(\S+\.sh)(?= |$)(?!.*--yes)", r"\1 --yes", command)
         began = time.monotonic()
-        code, output = self._in_terminal(host, f"cd {shlex.quote(directory)}\n{command}", 2 * PATIENCE)
+        code, output = type_in_terminal(host, f"cd {shlex.quote(directory)}\n{command}", self._site.passwords, 2 * PATIENCE)
         output = re.sub(r"\x1b\[[0-9;?]*[A-Za-z]", "", output)
         print(f"{output.rstrip()}\n[exit code {code}, {time.monotonic() - began:.1f} s]", flush=True)
         crashes.check(f"`{step}`", code, output)

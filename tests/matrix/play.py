@@ -9,17 +9,18 @@ import time
 import traceback
 from pathlib import Path
 
+from applications import Applications
 from cells import Cell
 from harness import Receiver
 from oracle import news
 from oracle.record import Processes, Record, Seen, firing, seconds_of
-from rig.clients import Applications, decode, prefix_range
+from rig.clients import decode, prefix_range
 from rig.host import is_frozen, run
 from rig.monitor import WEBHOOK_PORT
 from rig.network import Network
-from rig.stage import Stage
 from rig.waiting import Repeating, poll, require
 from scoring import faults
+from stage import Stage
 
 # Rates need two scrapes.
 WARM_UP = 22

@@ -8,12 +8,13 @@ import threading
 from contextlib import suppress
 
 from rig.clients import Client, Failed, encode
-from rig.disk import disk_of
 from rig.host import Host, run
 from rig.monitor import Monitor
 from rig.network import PREFIX
 from rig.stand_in import Refused
 from rig.waiting import RigError, poll, require
+
+from harness.slow_sync import Disk
 
 DATA_DIR = "/var/lib/etcd"
 DISK_SIZE = "512m"
@@ -28,7 +29,7 @@ class Member:
         self.deployment, self.host, self.name = deployment, host, host.name
         self.etcd, self.flags, self.open_files = deployment.cell.first_etcd, {}, None
         self.data = host.file(DATA_DIR)
-        self.disk = disk_of(host) if deployment.cell.slows_disk else None
+        self.disk = Disk(host.folder / "sync-delay") if deployment.cell.slows_disk else None
         self.changing = threading.Lock()  # a story and the operator may start a container at the same moment
         host.run(f"mkdir -p {DATA_DIR}; mount -t tmpfs -o mode=700,size={DISK_SIZE} tmpfs {DATA_DIR}")
 
@@ -113,7 +114,7 @@ class Deployment:
     root_password = None
 
     def __init__(self, network, cell):
-        self.network, self.cell = network, cell
+        self.network, self.cell, self.passwords = network, cell, {}
         self.members = [self.member_type(self, self.host_type(network, f"etcd{n}", f"{PREFIX}.1{n}")) for n in range(1, cell.members + 1)]
         self.monitor = self.monitor_type(self)
 

@@ -37,7 +37,6 @@ class Secured(Plain):
 
     def __init__(self, network, cell):
         super().__init__(network, cell)
-        self.passwords = {}
         self.authority = Authority.create(network.folder)
         run("openssl", "ecparam", "-name", "prime256v1", "-genkey", "-noout", "-out", network.folder / "jwt.key")
         for member in self.members:

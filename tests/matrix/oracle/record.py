@@ -6,9 +6,6 @@ from dataclasses import asdict, dataclass, field
 from datetime import datetime
 from typing import NamedTuple
 
-# Seconds after which a client gives up.
-TIMEOUT = 3
-
 
 class Request(NamedTuple):
     began: float

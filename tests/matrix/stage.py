@@ -8,11 +8,11 @@ import time
 from contextlib import contextmanager
 from dataclasses import dataclass
 
+from on_call import Operator
 from oracle import claims, news
 from oracle.record import Comparison, Fault, Followed, bad_news, firing
 from oracle.truth import is_about_slowness
 from rig.monitor import CONFIG
-from rig.operator import Operator
 from rig.waiting import RigError, poll
 
 # Long enough for the oracle to demand a notification about a member.
