@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# get-hosts.sh: puts the programs of the hosts of tests/hosts into .deps. Nothing is installed, and what is there already is kept.
+# get-hosts.sh: puts the programs of tests/harness/hosts/booted into .deps. Nothing is installed, and what is there already is kept.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 

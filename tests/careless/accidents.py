@@ -3,8 +3,8 @@
 import shlex
 import time
 
-from rig.clients import Failed, encode
-from rig.waiting import RigError, require
+from harness.hosts.clients import Failed, encode
+from harness.hosts.waiting import RigError, require
 
 from careless import sandbox
 from careless.installation import PATIENCE

@@ -5,10 +5,10 @@ import re
 import shutil
 from pathlib import Path
 
-from rig.clients import encode
-from rig.host import run
-from rig.monitor import CONFIG
-from rig.waiting import require
+from harness.hosts.clients import encode
+from harness.hosts.host import run
+from harness.hosts.monitor import CONFIG
+from harness.hosts.waiting import require
 
 from careless import sandbox
 from careless.installation import HOME, PATIENCE, PAUSE

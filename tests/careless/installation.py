@@ -5,14 +5,14 @@ import shlex
 from contextlib import suppress
 from types import SimpleNamespace
 
-from deployments import DATA_DIR, Deployment, Member
 from deployments.plain import JOURNALCTL
-from rig.clients import Client, Failed, decode, encode
-from rig.host import Host
-from rig.monitor import CONFIG, WEBHOOK_PORT
-from rig.network import PREFIX, Network
-from rig.versions import Etcd
-from rig.waiting import RigError, poll, require
+from harness.hosts.clients import Client, Failed, decode, encode
+from harness.hosts.deployment import DATA_DIR, Deployment, Member
+from harness.hosts.host import Host
+from harness.hosts.monitor import CONFIG, WEBHOOK_PORT
+from harness.hosts.network import PREFIX, Network
+from harness.hosts.versions import Etcd
+from harness.hosts.waiting import RigError, poll, require
 
 from careless import sandbox
 

@@ -4,10 +4,10 @@ import re
 import shlex
 import time
 
-from rig import crashes
-from rig.clients import Failed, prefix_range
-from rig.terminal import type_in_terminal
-from rig.waiting import poll
+from harness.hosts import crashes
+from harness.hosts.clients import Failed, prefix_range
+from harness.hosts.terminal import type_in_terminal
+from harness.hosts.waiting import poll
 
 from careless.installation import HOME, PATIENCE
 from careless.reading import Step, asks_for_a_choice, needs_a_person, steps_in

@@ -6,7 +6,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from rig.clients import Failed, encode
+from harness.hosts.clients import Failed, encode
 
 from careless import sandbox
 from careless.reading import sentences

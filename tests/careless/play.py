@@ -4,8 +4,8 @@ import random
 import traceback
 from dataclasses import dataclass
 
-from rig.monitor import WEBHOOK_PORT
-from rig.waiting import require
+from harness.hosts.monitor import WEBHOOK_PORT
+from harness.hosts.waiting import require
 
 from careless import sandbox
 from careless.accidents import ACCIDENTS

@@ -31,8 +31,8 @@ from pathlib import Path  # noqa: E402
 
 from careless.oracle import DEAD_END  # noqa: E402
 from careless.play import ERROR, GOAL, Draw, play  # noqa: E402
-from rig import crashes, versions  # noqa: E402
-from rig.host import SYSTEM_PATH  # noqa: E402
+from harness.hosts import crashes, versions  # noqa: E402
+from harness.hosts.host import SYSTEM_PATH  # noqa: E402
 
 GATE = ("keys-overwritten+clients-keep-writing+another-cluster", "full-of-keys+key-below-root+login",
         "full-of-revisions+compacts-by-revision+configured-by-variables", "cluster-lost+recovered-since+another-directory")

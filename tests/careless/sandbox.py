@@ -4,7 +4,7 @@ import os
 import sys
 from pathlib import Path
 
-from rig.host import run
+from harness.hosts.host import run
 
 PROGRAM = Path("/opt/product/etcd-monitor")
 ETCD = Path("/opt/etcd")

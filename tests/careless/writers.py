@@ -3,7 +3,7 @@
 from collections import defaultdict
 from contextlib import suppress
 
-from rig.clients import Failed, encode, prefix_range
+from harness.hosts.clients import Failed, encode, prefix_range
 
 
 class Writers:

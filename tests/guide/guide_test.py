@@ -19,10 +19,10 @@ from reader import Command, Reader, eventually
 from stage import CONFIG, SLACK_URL, Stage, Terminal
 
 from harness.certificates import Authority
-from rig import versions
-from rig.host import run
-from rig.monitor import start_postgres
-from rig.waiting import Repeating
+from harness.hosts import versions
+from harness.hosts.host import run
+from harness.hosts.monitor import start_postgres
+from harness.hosts.waiting import Repeating
 
 MAX_PAGES, MAX_WORDS = 23, 20_000
 MAX_UPGRADE_WORDS = 500

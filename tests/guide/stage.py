@@ -1,6 +1,6 @@
 """What the reader of the guide has: the cluster `prod` on three hosts, a machine for the monitor, and a Slack webhook.
 
-The hosts are the namespaces of tests/matrix. etcd is real; systemctl, journalctl and ssh are stand-ins."""
+The hosts are those of tests/harness. etcd is real; systemctl, journalctl and ssh are stand-ins."""
 
 import json
 import os
@@ -17,14 +17,14 @@ from contextlib import suppress
 from pathlib import Path
 
 TESTS = Path(__file__).resolve().parents[1]
-sys.path += [str(TESTS), str(TESTS / "matrix")]
+sys.path.append(str(TESTS))
 
 from harness import Receiver  # noqa: E402
 from harness.certificates import NEW_KEY, Authority  # noqa: E402
-from rig import versions  # noqa: E402
-from rig.host import Host, run  # noqa: E402
-from rig.network import PREFIX, Network  # noqa: E402
-from rig.waiting import RigError, require  # noqa: E402
+from harness.hosts import versions  # noqa: E402
+from harness.hosts.host import Host, run  # noqa: E402
+from harness.hosts.network import PREFIX, Network  # noqa: E402
+from harness.hosts.waiting import RigError, require  # noqa: E402
 
 CONFIG = "/etc/etcd-monitor/config.yaml"
 NAMES = ("etcd1", "etcd2", "etcd3")

@@ -9,8 +9,11 @@ import os
 import re
 import sys
 import unittest
+from pathlib import Path
 
-from host import HERE, Host
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from harness import ROOT  # noqa: E402
+from harness.hosts.booted import BootedHost  # noqa: E402
 
 PROGRAM = None
 BACKED_UP = {"/changed": "old", "/deleted": "old"}
@@ -64,7 +67,7 @@ class Systemd(RestoreCase):
     ADDRESSES = {f"m{number}": f"192.0.2.{number}" for number in (1, 2, 3)}
 
     def boot(self, name, etcd, monitor=""):
-        host = self.enterContext(Host("systemd_host.sh", name, etcd, monitor))
+        host = self.enterContext(BootedHost("systemd_host.sh", name, etcd, monitor))
         host.wait_for("systemctl is-active ssh")
         return host
 
@@ -121,7 +124,7 @@ ETCD_INITIAL_CLUSTER="{cluster}"
 
     def test_rehearsal_of_the_guide(self):
         self.start()
-        guide = (HERE.parents[1] / "docs/guide/recovery.md").read_text()
+        guide = (ROOT / "docs/guide/recovery.md").read_text()
         settings = re.search(r"(?s)```ini\n(.*?)```", guide)[1]
         tested = {"test1": "192.0.2.11", "test2": "192.0.2.12"}
         names = "".join(f"{address} {name}\n" for name, address in tested.items()) + "192.0.2.1 alias\n"
@@ -149,7 +152,7 @@ class Machine(RestoreCase):
     """One member of Debian's package on the machine that has the monitor. sshd is stopped."""
 
     def start(self, address="localhost", settings=""):
-        self.operator = self.enterContext(Host("systemd_host.sh", "machine", "3.5", PROGRAM))
+        self.operator = self.enterContext(BootedHost("systemd_host.sh", "machine", "3.5", PROGRAM))
         self.operator.wait_for("systemctl is-active ssh")
         self.endpoints = [f"http://{address}:2379"]
         self.operator.write("/etc/default/etcd", settings)
@@ -177,7 +180,7 @@ class DockerCase(RestoreCase):
     """Containers with named volumes and published ports. The monitor runs on their host."""
 
     def start(self, services, endpoints):
-        self.operator = self.enterContext(Host("docker_host.sh", "docker", "3.5", PROGRAM))
+        self.operator = self.enterContext(BootedHost("docker_host.sh", "docker", "3.5", PROGRAM))
         self.operator.write("compose.yaml", json.dumps({"name": "prod", "services": services, "volumes": dict.fromkeys(services),
                                                         "networks": {"default": {"ipam": {"config": [{"subnet": "192.0.2.0/24"}]}}}}))
         self.endpoints = endpoints

@@ -4,9 +4,9 @@ import itertools
 import time
 from functools import partial
 
+from harness.hosts.clients import Client, Failed, NotConnected, encode
+from harness.hosts.waiting import Repeating
 from oracle.record import Request
-from rig.clients import Client, Failed, NotConnected, encode
-from rig.waiting import Repeating
 
 
 class Applications:

@@ -10,7 +10,8 @@ from pathlib import Path
 
 import deployments
 import stories
-from rig import versions
+from harness.hosts import versions
+from harness.hosts.deployment import Deployment
 from scoring import sequence
 
 GROUPS = ("members", "network", "resources", "data", "operations")
@@ -24,7 +25,7 @@ def modules_of(package):
 def all_deployments():
     """The cheapest first."""
     found = {value for module in modules_of(deployments) for value in vars(module).values()
-             if isinstance(value, type) and issubclass(value, deployments.Deployment) and value.name}
+             if isinstance(value, type) and issubclass(value, Deployment) and value.name}
     return {each.name: each for each in sorted(found, key=lambda each: (each.weight, each.name))}
 
 

@@ -13,13 +13,14 @@ import time
 import unittest
 from pathlib import Path
 
-from deployments.kubeadm import Kubeadm
-from rig import versions
-from rig.host import run
-from rig.kubernetes import images
-from rig.kubernetes.control_plane import PKI
-from rig.waiting import require
-from undelete_test import CELL, CTL, IN_NAMESPACES, OF_CLUSTER, start_kubernetes
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from deployments.kubeadm import Kubeadm  # noqa: E402
+from harness.hosts import versions  # noqa: E402
+from harness.hosts.host import run  # noqa: E402
+from harness.hosts.kubernetes import images  # noqa: E402
+from harness.hosts.kubernetes.control_plane import PKI  # noqa: E402
+from harness.hosts.waiting import require  # noqa: E402
+from undelete_test import CELL, CTL, IN_NAMESPACES, OF_CLUSTER, start_kubernetes  # noqa: E402
 
 MINUTES = 20
 CONFIG = {

@@ -3,9 +3,9 @@
 import re
 import time
 
+from harness.hosts import crashes
+from harness.hosts.terminal import type_in_terminal
 from oracle.record import Typed
-from rig import crashes
-from rig.terminal import type_in_terminal
 
 PATIENCE = 180
 

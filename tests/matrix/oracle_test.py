@@ -1,15 +1,17 @@
 """Tests of the oracle, and of the list of known failures: each wrong answer must break the rule that forbids it."""
 
 import re
+import sys
 import unittest
 from datetime import datetime, timezone
 from fnmatch import fnmatch
 from pathlib import Path
 
-import known
-from cells import Cell, all_deployments, all_stories
-from oracle import RULES, Violation, judge
-from oracle.record import Comparison, Fault, Followed, Processes, Record, Request, Seen, Typed
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+import known  # noqa: E402
+from cells import Cell, all_deployments, all_stories  # noqa: E402
+from oracle import RULES, Violation, judge  # noqa: E402
+from oracle.record import Comparison, Fault, Followed, Processes, Record, Request, Seen, Typed  # noqa: E402
 
 MEMBERS = ["a", "b", "c"]
 DIES, RETURNS, ENDS = 100, 220, 600

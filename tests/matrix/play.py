@@ -9,18 +9,19 @@ import time
 import traceback
 from pathlib import Path
 
-from applications import Applications
-from cells import Cell
-from harness import Receiver
-from oracle import news
-from oracle.record import Processes, Record, Seen, firing, seconds_of
-from rig.clients import decode, prefix_range
-from rig.host import is_frozen, run
-from rig.monitor import WEBHOOK_PORT
-from rig.network import Network
-from rig.waiting import Repeating, poll, require
-from scoring import faults
-from stage import Stage
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from applications import Applications  # noqa: E402
+from cells import Cell  # noqa: E402
+from harness import Receiver  # noqa: E402
+from harness.hosts.clients import decode, prefix_range  # noqa: E402
+from harness.hosts.host import is_frozen, run  # noqa: E402
+from harness.hosts.monitor import WEBHOOK_PORT  # noqa: E402
+from harness.hosts.network import Network  # noqa: E402
+from harness.hosts.waiting import Repeating, poll, require  # noqa: E402
+from oracle import news  # noqa: E402
+from oracle.record import Processes, Record, Seen, firing, seconds_of  # noqa: E402
+from scoring import faults  # noqa: E402
+from stage import Stage  # noqa: E402
 
 # Rates need two scrapes.
 WARM_UP = 22

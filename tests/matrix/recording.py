@@ -3,7 +3,7 @@
 import gzip
 import re
 
-from rig.versions import SOURCE
+from harness.hosts.versions import SOURCE
 
 FOLDER = SOURCE / "tests/data/stories"
 # Further digits are noise, which cannot be compressed.

@@ -1,9 +1,12 @@
 """Tests of the reduction of recordings, and of the set that is kept."""
 
+import sys
 import unittest
+from pathlib import Path
 
-import recording
-from cells import all_stories
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+import recording  # noqa: E402
+from cells import all_stories  # noqa: E402
 
 
 class Reduction(unittest.TestCase):

@@ -24,16 +24,17 @@ from dataclasses import asdict
 from fnmatch import fnmatch
 from pathlib import Path
 
-import known
-import overload
-import recording
-import schedule
-import transcript
-from cells import Cell, all_deployments, all_stories
-from oracle import Violation, judge
-from oracle.record import Record
-from rig import crashes, versions
-from schedule import CRASHED, FAILED, KNOWN, NOT_JUDGED, OK, RESULTS
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+import known  # noqa: E402
+import overload  # noqa: E402
+import recording  # noqa: E402
+import schedule  # noqa: E402
+import transcript  # noqa: E402
+from cells import Cell, all_deployments, all_stories  # noqa: E402
+from harness.hosts import crashes, versions  # noqa: E402
+from oracle import Violation, judge  # noqa: E402
+from oracle.record import Record  # noqa: E402
+from schedule import CRASHED, FAILED, KNOWN, NOT_JUDGED, OK, RESULTS  # noqa: E402
 
 # Short cells, in which every deployment and every group of stories occurs. A cell joins when `--repeat 10` has had no unexpected result.
 GATE = ("plain/disk-full", "plain/link-cut", "secured/failed-restore", "compose/link-flaps", "statefulset/rolling-upgrade",

@@ -1,18 +1,20 @@
 """Tests of the runner: overload, crashes, retries and exit codes."""
 
 import io
+import sys
 import tempfile
 import unittest
 from contextlib import redirect_stdout
 from pathlib import Path
 
-import overload
-import schedule
-from cells import Cell
-from oracle_test import right_answers
-from rig import crashes
-from run import Play
-from schedule import CRASHED, FAILED, KNOWN, NOT_JUDGED, OK
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+import overload  # noqa: E402
+import schedule  # noqa: E402
+from cells import Cell  # noqa: E402
+from harness.hosts import crashes  # noqa: E402
+from oracle_test import right_answers  # noqa: E402
+from run import Play  # noqa: E402
+from schedule import CRASHED, FAILED, KNOWN, NOT_JUDGED, OK  # noqa: E402
 
 
 def delayed(delay, *seconds):

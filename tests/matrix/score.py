@@ -21,17 +21,18 @@ import time
 from collections import Counter
 from pathlib import Path
 
-import overload
-import recording
-import schedule
-import transcript
-from cells import Cell
-from rig import versions
-from run import Play, require_namespaces
-from scoring import answers, replayed, sequence
-from scoring.answers import RESULTS, RIGHT, VIEWS, WRONG, Answer, label
-from scoring.faults import HEALTHY
-from scoring.statements import OBSERVED
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+import overload  # noqa: E402
+import recording  # noqa: E402
+import schedule  # noqa: E402
+import transcript  # noqa: E402
+from cells import Cell  # noqa: E402
+from harness.hosts import versions  # noqa: E402
+from run import Play, require_namespaces  # noqa: E402
+from scoring import answers, replayed, sequence  # noqa: E402
+from scoring.answers import RESULTS, RIGHT, VIEWS, WRONG, Answer, label  # noqa: E402
+from scoring.faults import HEALTHY  # noqa: E402
+from scoring.statements import OBSERVED  # noqa: E402
 
 MOST_WRONG, LEAST_RIGHT = 3, 0.7
 

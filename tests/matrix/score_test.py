@@ -1,14 +1,17 @@
 """Tests of the score: its sequences, and its classifier with right and wrong answers."""
 
+import sys
 import unittest
 from collections import Counter
 from datetime import UTC, datetime
+from pathlib import Path
 
-import score
-from oracle.record import Fault, Look, Record, Request, Seen
-from scoring import answers, replayed, sequence, statements
-from scoring.answers import EXPLAIN, INCIDENT, MESSAGES, NOT_KNOWN, RIGHT, STATUS, WRONG, Said
-from scoring.faults import FAULTS, HEALTHY, TRAFFIC
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+import score  # noqa: E402
+from oracle.record import Fault, Look, Record, Request, Seen  # noqa: E402
+from scoring import answers, replayed, sequence, statements  # noqa: E402
+from scoring.answers import EXPLAIN, INCIDENT, MESSAGES, NOT_KNOWN, RIGHT, STATUS, WRONG, Said  # noqa: E402
+from scoring.faults import FAULTS, HEALTHY, TRAFFIC  # noqa: E402
 
 
 def fault(text, began=1000, ended=1100):

@@ -8,12 +8,12 @@ import time
 from contextlib import contextmanager
 from dataclasses import dataclass
 
+from harness.hosts.monitor import CONFIG
+from harness.hosts.waiting import RigError, poll
 from on_call import Operator
 from oracle import claims, news
 from oracle.record import Comparison, Fault, Followed, bad_news, firing
 from oracle.truth import is_about_slowness
-from rig.monitor import CONFIG
-from rig.waiting import RigError, poll
 
 # Long enough for the oracle to demand a notification about a member.
 DEFAULT_WAIT = news.MEMBER_FAILS + 15

@@ -14,16 +14,17 @@ from pathlib import Path
 
 import yaml
 
-from cells import Cell
-from deployments.kubeadm import Kubeadm
-from rig import versions
-from rig.host import run
-from rig.kubernetes import control_plane, images
-from rig.kubernetes.control_plane import MANIFESTS, PKI
-from rig.kubernetes.image_store import ImageStore
-from rig.kubernetes.node import Node
-from rig.network import PREFIX, Network
-from rig.waiting import require
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from cells import Cell  # noqa: E402
+from deployments.kubeadm import Kubeadm  # noqa: E402
+from harness.hosts import versions  # noqa: E402
+from harness.hosts.host import run  # noqa: E402
+from harness.hosts.kubernetes import control_plane, images  # noqa: E402
+from harness.hosts.kubernetes.control_plane import MANIFESTS, PKI  # noqa: E402
+from harness.hosts.kubernetes.image_store import ImageStore  # noqa: E402
+from harness.hosts.kubernetes.node import Node  # noqa: E402
+from harness.hosts.network import PREFIX, Network  # noqa: E402
+from harness.hosts.waiting import require  # noqa: E402
 
 # The story only selects the images: one version of etcd.
 CELL = Cell("kubeadm/follower-dies", max(versions.installed()), Path(sys.argv[1]).resolve())

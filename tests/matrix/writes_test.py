@@ -13,14 +13,15 @@ from pathlib import Path
 
 from deletions_test import CONFIG
 from deployments.kubeadm import Kubeadm
-from rig import versions
-from rig.host import run
-from rig.waiting import require
+from harness.hosts import versions
+from harness.hosts.host import run
+from harness.hosts.waiting import require
 from undelete_test import CELL, CTL, IN_NAMESPACES, OF_CLUSTER, start_kubernetes
 
 # Each pass of the loop changes an annotation of a large object that Helm has created.
 CONTROLLER = """
-import http.client, json, time
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+import http.client, json, time  # noqa: E402
 api, end, passes = http.client.HTTPConnection("127.0.0.1", 8001), time.time() + 45, 0
 while time.time() < end:
     passes += 1

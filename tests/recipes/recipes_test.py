@@ -22,11 +22,11 @@ ROOT = HERE.parents[1]
 sys.path.append(str(HERE.parent / "start"))
 
 import installations_test as installations  # noqa: E402
+from harness.hosts.host import Host, run  # noqa: E402
+from harness.hosts.kubernetes import PROGRAMS, images  # noqa: E402
+from harness.hosts.network import PREFIX, Network  # noqa: E402
+from harness.hosts.waiting import Repeating, RigError  # noqa: E402
 from installations_test import CELL, PROGRAM  # noqa: E402
-from rig import host as rig  # noqa: E402
-from rig.kubernetes import PROGRAMS, images  # noqa: E402
-from rig.network import PREFIX, Network  # noqa: E402
-from rig.waiting import Repeating, RigError  # noqa: E402
 
 SLACK = """
 import http.server
@@ -97,11 +97,11 @@ class Hosts(Recipe, unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         folder = Path(tempfile.mkdtemp())
-        rig.run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
+        run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
         cls.network = Network(folder)
         names = ",".join(f"IP:{address}" for address in ["127.0.0.1", *cls.ADDRESSES])
         request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 365"
-        rig.run("sh", "-ec", f"cd {folder}; {request} -subj /CN=ca -keyout ca.key -out ca.crt; {request} -subj /CN=etcd -keyout etcd.key -out etcd.crt "
+        run("sh", "-ec", f"cd {folder}; {request} -subj /CN=ca -keyout ca.key -out ca.crt; {request} -subj /CN=etcd -keyout etcd.key -out etcd.crt "
                              f"-CA ca.crt -CAkey ca.key -addext basicConstraints=CA:FALSE -addext subjectAltName={names}")
 
     def type(self, command):
@@ -109,7 +109,7 @@ class Hosts(Recipe, unittest.TestCase):
 
     def start_members(self, files, flags, owner="root"):
         """`files` are the paths of the CA, the client's certificate and its key; none for a cluster without TLS."""
-        self.hosts = [rig.Host(self.network, f"{self._testMethodName[5:]}{number}", address) for number, address in enumerate(self.ADDRESSES)]
+        self.hosts = [Host(self.network, f"{self._testMethodName[5:]}{number}", address) for number, address in enumerate(self.ADDRESSES)]
         self.machine, keys, scheme = self.hosts[0], self.network.folder, "https" if files else "http"
         if files:
             flags = [*flags, "--client-cert-auth", f"--trusted-ca-file={keys}/ca.crt", f"--cert-file={keys}/etcd.crt", f"--key-file={keys}/etcd.key"]

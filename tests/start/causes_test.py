@@ -18,10 +18,10 @@ from operator_steps import RESTORE_A_COPY
 from staging import DATA, KEYS, YAML, Stage, peer_list
 
 from harness.certificates import DAY, Authority
-from rig import versions
-from rig.host import run
-from rig.network import PREFIX
-from rig.waiting import require
+from harness.hosts import versions
+from harness.hosts.host import run
+from harness.hosts.network import PREFIX
+from harness.hosts.waiting import require
 
 CASES = {}
 ALL = ["m1", "m2", "m3"]

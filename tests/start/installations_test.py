@@ -16,20 +16,20 @@ from pathlib import Path
 import yaml
 
 TESTS = Path(__file__).resolve().parents[1]
-sys.path += [str(TESTS / "hosts"), str(TESTS / "matrix")]
+sys.path += [str(TESTS), str(TESTS / "matrix")]
 
 from cells import Cell  # noqa: E402
 from deployments.kubeadm import Kubeadm  # noqa: E402
-from host import Host  # noqa: E402
+from harness.hosts import versions  # noqa: E402
+from harness.hosts.booted import BootedHost  # noqa: E402
+from harness.hosts.host import run  # noqa: E402
+from harness.hosts.kubernetes import control_plane, images  # noqa: E402
+from harness.hosts.kubernetes.control_plane import MANIFESTS, PKI  # noqa: E402
+from harness.hosts.kubernetes.image_store import ImageStore  # noqa: E402
+from harness.hosts.kubernetes.node import NETWORKS, POD_NETWORK, Node  # noqa: E402
+from harness.hosts.network import PREFIX, Network  # noqa: E402
+from harness.hosts.waiting import Repeating, RigError, require  # noqa: E402
 from operator_steps import Operator, change_arguments, change_variables  # noqa: E402
-from rig import versions  # noqa: E402
-from rig.host import run  # noqa: E402
-from rig.kubernetes import control_plane, images  # noqa: E402
-from rig.kubernetes.control_plane import MANIFESTS, PKI  # noqa: E402
-from rig.kubernetes.image_store import ImageStore  # noqa: E402
-from rig.kubernetes.node import NETWORKS, POD_NETWORK, Node  # noqa: E402
-from rig.network import PREFIX, Network  # noqa: E402
-from rig.waiting import Repeating, RigError, require  # noqa: E402
 
 PROGRAM = Path(sys.argv[1]).resolve()
 # The story only selects the images: one version of etcd.
@@ -68,7 +68,7 @@ class Systemd(Installation):
     ADDRESSES = {f"m{number}": f"192.0.2.{number}" for number in (1, 2, 3)}
 
     def boot(self, name, etcd, monitor=""):
-        host = self.enterContext(Host("systemd_host.sh", name, etcd, monitor))
+        host = self.enterContext(BootedHost("systemd_host.sh", name, etcd, monitor))
         host.wait_for("systemctl is-active ssh")
         return host
 
@@ -136,7 +136,7 @@ class Compose(Installation):
                                                        "networks": {"default": {"ipam": {"config": [{"subnet": "192.0.2.0/24"}]}}}}))
 
     def start(self, count, has_volumes=True):
-        self.machine = self.enterContext(Host("docker_host.sh", "docker", "3.5", PROGRAM))
+        self.machine = self.enterContext(BootedHost("docker_host.sh", "docker", "3.5", PROGRAM))
         addresses = {f"etcd{number}": f"192.0.2.1{number}" for number in range(1, count + 1)}
         cluster = ",".join(f"{name}=http://{name}:2380" for name in addresses)
         self.services = {name: {

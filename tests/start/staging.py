@@ -10,14 +10,14 @@ from contextlib import suppress
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE.parent / "matrix"), str(HERE.parent)]
+sys.path.append(str(HERE.parent))
 
 from harness.certificates import NEW_KEY, Authority  # noqa: E402
+from harness.hosts import versions  # noqa: E402
+from harness.hosts.host import Host, run  # noqa: E402
+from harness.hosts.network import PREFIX, Network  # noqa: E402
+from harness.hosts.waiting import require  # noqa: E402
 from operator_steps import Operator, change_variables  # noqa: E402
-from rig import versions  # noqa: E402
-from rig.host import Host, run  # noqa: E402
-from rig.network import PREFIX, Network  # noqa: E402
-from rig.waiting import require  # noqa: E402
 
 DATA = "/var/lib/etcd"
 SETTINGS = "/etc/default/etcd"

@@ -2,10 +2,10 @@
 
 import signal
 
-from deployments import Deployment, Member
-from rig import stand_in
-from rig.host import Container, end
-from rig.network import PREFIX, NameServer
+from harness.hosts import stand_in
+from harness.hosts.deployment import Deployment, Member
+from harness.hosts.host import Container, end
+from harness.hosts.network import PREFIX, NameServer
 
 
 class ComposeService(Member):

@@ -9,18 +9,18 @@ from pathlib import Path
 
 import yaml
 
-from deployments import Deployment, Member
 from harness.certificates import Authority
-from rig import crashes
-from rig.host import SYSTEM_PATH, processes, run
-from rig.kubernetes import PROGRAMS, chart, control_plane, images
-from rig.kubernetes.control_plane import MANIFESTS, PKI
-from rig.kubernetes.image_store import ImageStore
-from rig.kubernetes.node import POD_ADDRESS, Node
-from rig.monitor import CONFIG, Monitor
-from rig.network import PREFIX
-from rig.versions import SOURCE
-from rig.waiting import Repeating, poll, require
+from harness.hosts import crashes
+from harness.hosts.deployment import Deployment, Member
+from harness.hosts.host import SYSTEM_PATH, processes, run
+from harness.hosts.kubernetes import PROGRAMS, chart, control_plane, images
+from harness.hosts.kubernetes.control_plane import MANIFESTS, PKI
+from harness.hosts.kubernetes.image_store import ImageStore
+from harness.hosts.kubernetes.node import POD_ADDRESS, Node
+from harness.hosts.monitor import CONFIG, Monitor
+from harness.hosts.network import PREFIX
+from harness.hosts.versions import SOURCE
+from harness.hosts.waiting import Repeating, poll, require
 
 # Like `kubectl exec`, it has the network and the user of the pod. But it needs no API server, and can use the files of the node.
 COMMAND = f"""#!/bin/sh

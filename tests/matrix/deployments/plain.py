@@ -1,6 +1,6 @@
 """Hosts with etcd as a service. The monitor has all endpoints."""
 
-from deployments import Deployment, Member
+from harness.hosts.deployment import Deployment, Member
 
 SYSTEMCTL = """#!/bin/sh
 for unit; do :; done

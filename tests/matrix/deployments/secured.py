@@ -5,8 +5,8 @@ import ssl
 
 from deployments.plain import Plain, Service
 from harness.certificates import Authority
-from rig.clients import encode
-from rig.host import run
+from harness.hosts.clients import encode
+from harness.hosts.host import run
 
 PKI = "/etc/etcd/pki"
 SECRETS = "/etc/etcd-monitor"

@@ -2,10 +2,10 @@
 
 import signal
 
-from deployments import Deployment, Member
-from rig import stand_in
-from rig.host import Container
-from rig.network import PREFIX
+from harness.hosts import stand_in
+from harness.hosts.deployment import Deployment, Member
+from harness.hosts.host import Container
+from harness.hosts.network import PREFIX
 
 SERVICE, SERVICE_ADDRESS = "etcd.default.svc.test", "10.96.0.10"
 

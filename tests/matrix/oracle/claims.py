@@ -2,9 +2,9 @@
 
 import re
 
+from harness.hosts.clients import TIMEOUT
 from oracle.record import bad_news, firing, headline, seconds_of
 from oracle.truth import last
-from rig.clients import TIMEOUT
 
 # A statement is false only if the truth has contradicted it for this many seconds. Health checks are 30 s apart.
 DELAY = 40

@@ -6,9 +6,9 @@
 import re
 from functools import partial
 
+from harness.hosts.clients import TIMEOUT
 from oracle.record import seconds_of
 from oracle.truth import RECOVERED, episodes, last
-from rig.clients import TIMEOUT
 
 # Seconds by which two outputs may differ, and by which the product may differ from the clients.
 ROUNDING, MEASUREMENT = 2, 15

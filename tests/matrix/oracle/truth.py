@@ -4,7 +4,7 @@ import re
 import statistics
 from collections import defaultdict
 
-from rig.clients import TIMEOUT
+from harness.hosts.clients import TIMEOUT
 
 # The default of --max-latency-ms.
 SLOW = 0.1

@@ -8,8 +8,8 @@ import time
 from contextlib import ExitStack, contextmanager, suppress
 from typing import Any, Callable, Iterator, NamedTuple
 
-from rig.clients import Client, Failed, encode, prefix_range
-from rig.waiting import Repeating, require
+from harness.hosts.clients import Client, Failed, encode, prefix_range
+from harness.hosts.waiting import Repeating, require
 from stories.resources import MEGABYTE, delayed_syncs, fill_database, free_space, write_values
 
 FLAGS = {"quota-backend-bytes": 64 * MEGABYTE}

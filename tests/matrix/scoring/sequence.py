@@ -9,8 +9,8 @@ from contextlib import ExitStack
 from datetime import UTC, datetime
 from typing import NamedTuple
 
+from harness.hosts.waiting import RigError, require
 from oracle.record import Look
-from rig.waiting import RigError, require
 from scoring.faults import FAULTS, FLAGS, HEALTHY, TRAFFIC, harmless
 from scoring.statements import LOAD
 from stories import Story

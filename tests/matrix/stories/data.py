@@ -7,9 +7,9 @@ import signal
 import time
 from typing import NamedTuple
 
-from rig.clients import Client
-from rig.versions import SOURCE
-from rig.waiting import RigError
+from harness.hosts.clients import Client
+from harness.hosts.versions import SOURCE
+from harness.hosts.waiting import RigError
 from stories import story
 from stories.operations import replace
 from stories.resources import write_all_values

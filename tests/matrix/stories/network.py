@@ -3,8 +3,8 @@
 import time
 from contextlib import suppress
 
-from rig.clients import Client, Failed
-from rig.waiting import Repeating
+from harness.hosts.clients import Client, Failed
+from harness.hosts.waiting import Repeating
 from stories import story
 
 

@@ -3,7 +3,7 @@
 import signal
 import time
 
-from rig.waiting import poll, require
+from harness.hosts.waiting import poll, require
 from stories import story
 
 

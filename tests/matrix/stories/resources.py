@@ -7,10 +7,10 @@ import time
 from contextlib import ExitStack, contextmanager, suppress
 from functools import partial
 
+from harness.hosts.clients import Client, Failed, prefix_range
+from harness.hosts.monitor import AUTO_REPAIR
+from harness.hosts.waiting import Repeating, RigError, poll, require
 from oracle import news
-from rig.clients import Client, Failed, prefix_range
-from rig.monitor import AUTO_REPAIR
-from rig.waiting import Repeating, RigError, poll, require
 from stories import story
 
 MEGABYTE = 1 << 20

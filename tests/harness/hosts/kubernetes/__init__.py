@@ -1,6 +1,6 @@
 """A real Kubernetes in the namespaces of a cell: kubeadm, kubelet, containerd and Helm."""
 
-from rig.versions import SOURCE
+from ..versions import SOURCE
 
 # scripts/fetch/get-kubernetes.sh fills these folders.
 PROGRAMS = SOURCE / ".deps/kubernetes/bin"

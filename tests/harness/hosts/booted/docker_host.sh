@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # docker_host.sh: boots a host with a Docker engine, Compose, and the images `busybox`, `images.test/busybox-with-flock` and `images.test/etcd`.
 set -euo pipefail
-# shellcheck source=tests/hosts/root.sh
+# shellcheck source=tests/harness/hosts/booted/root.sh
 . "$(dirname "$0")/root.sh"
 
 create_root

@@ -5,8 +5,8 @@ import shutil
 import subprocess
 from contextlib import contextmanager, suppress
 
-from rig.kubernetes.images import KUBERNETES_TAG, REGISTRY
-from rig.waiting import RigError, require
+from ..waiting import RigError, require
+from .images import KUBERNETES_TAG, REGISTRY
 
 API_VERSION = "kubeadm.k8s.io/v1beta4"
 MANIFESTS = "/etc/kubernetes/manifests"

@@ -9,8 +9,8 @@ import tarfile
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from rig.host import run
-from rig.kubernetes import PROGRAMS, RUNTIME
+from . import PROGRAMS, RUNTIME
+from ..host import run
 
 REGISTRY = "images.test"
 # The control plane has the version of kubeadm, whatever its tag says.

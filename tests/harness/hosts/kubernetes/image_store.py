@@ -5,9 +5,9 @@ import shutil
 import tempfile
 from pathlib import Path
 
-from rig.host import run
-from rig.kubernetes import RUNTIME, images
-from rig.versions import SOURCE
+from . import RUNTIME, images
+from ..host import run
+from ..versions import SOURCE
 
 SNAPSHOTS = "io.containerd.snapshotter.v1.overlayfs"
 CONTENT = "io.containerd.content.v1.content"

@@ -4,9 +4,9 @@ import signal
 import subprocess
 from contextlib import contextmanager
 
-from rig import stand_in
-from rig.host import run
-from rig.waiting import require
+from . import stand_in
+from .host import run
+from .waiting import require
 
 PREFIX = "10.77.0"
 

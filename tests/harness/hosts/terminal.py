@@ -9,7 +9,7 @@ import subprocess
 import time
 from contextlib import suppress
 
-from rig.host import end
+from .host import end
 
 
 def _answer(command, output, passwords):

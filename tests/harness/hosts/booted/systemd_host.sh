@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # systemd_host.sh: boots a host with systemd, sshd, the user `admin` with sudo, and Debian's etcd.service, which is not started.
 set -euo pipefail
-# shellcheck source=tests/hosts/root.sh
+# shellcheck source=tests/harness/hosts/booted/root.sh
 . "$(dirname "$0")/root.sh"
 
 create_root

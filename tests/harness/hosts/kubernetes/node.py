@@ -3,10 +3,10 @@
 import json
 from contextlib import suppress
 
-from rig.host import Host
-from rig.kubernetes import PROGRAMS, RUNTIME
-from rig.kubernetes.images import REGISTRY
-from rig.waiting import require
+from . import PROGRAMS, RUNTIME
+from ..host import Host
+from ..waiting import require
+from .images import REGISTRY
 
 # The kubelet sets these for the whole machine, unless it finds these values.
 KERNEL_SETTINGS = ("vm/overcommit_memory=1 vm/panic_on_oom=0 kernel/panic=10 kernel/panic_on_oops=1 "

@@ -7,10 +7,10 @@ import urllib.request
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
-from rig import crashes
-from rig.host import Host, run
-from rig.network import PREFIX
-from rig.waiting import require
+from . import crashes
+from .host import Host, run
+from .network import PREFIX
+from .waiting import require
 
 CONFIG = "/etc/etcd-monitor/config.yaml"
 # Tells the service from the commands that the operator runs beside it.

@@ -8,14 +8,14 @@ import tempfile
 import time
 
 HERE = pathlib.Path(__file__).resolve().parent
-DEPS = HERE.parents[1] / ".deps"
+DEPS = HERE.parents[3] / ".deps"
 NAMESPACES = ["--mount", "--pid", "--net", "--uts", "--ipc"]
 # Nothing is inherited: a proxy or DOCKER_HOST would lead out of the test.
 ENVIRONMENT = {"PATH": "/usr/local/bin:/usr/sbin:/usr/bin", "HOME": "/root"}
 TIMEOUT_SECONDS = 420
 
 
-class Host:
+class BootedHost:
     def __init__(self, script, name, etcd, monitor=""):
         """`etcd` is the version of the unpacked Debian packages, and `monitor` the path of etcd-monitor if the host has it."""
         self.name = name

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # root.sh: gives a test host a root file system of its own, which shows the machine's files and keeps all changes in memory.
-# Its users run in an empty folder, with the variables that host.py sets.
+# Its users run in an empty folder, with the variables that BootedHost sets.
 
 [ $$ = 1 ] || { echo "$0 needs namespaces of its own: run restore_test.py" >&2; exit 2; }
 
@@ -74,5 +74,5 @@ enter_root() {
   ip link set lo up
 }
 
-# host.py does not run a command in the host before this.
+# BootedHost does not run a command in the host before this.
 announce() { echo 'The root is ready.'; }

@@ -3,8 +3,8 @@
 import base64
 import json
 
-from rig.kubernetes.images import REGISTRY
-from rig.versions import SOURCE
+from ..versions import SOURCE
+from .images import REGISTRY
 
 CHART = SOURCE / "deploy/helm/etcd-monitor"
 RELEASE, NAMESPACE = "etcd-monitor", "monitoring"

@@ -7,8 +7,8 @@ import subprocess
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-from rig import crashes
-from rig.waiting import RigError, require
+from . import crashes
+from .waiting import RigError, require
 
 SYSTEM_PATH = "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 # The machine that runs the tests may have these. A host has them only if its deployment installs them.
