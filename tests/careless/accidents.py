@@ -4,7 +4,7 @@ import shlex
 import time
 
 from harness.hosts.clients import Failed, encode
-from harness.hosts.waiting import RigError, require
+from harness.waiting import HarnessError, require
 
 from careless import sandbox
 from careless.installation import PATIENCE
@@ -132,7 +132,7 @@ class FullDatabase(Accident):
             except Failed:
                 if self.site.is_full():
                     return self.look()
-        raise RigError("the database did not fill")
+        raise HarnessError("the database did not fill")
 
     def has_ended(self):
         """A write that fails raises the alarm again."""

@@ -6,9 +6,9 @@ import shutil
 from pathlib import Path
 
 from harness.hosts.clients import encode
-from harness.hosts.host import run
 from harness.hosts.monitor import CONFIG
-from harness.hosts.waiting import require
+from harness.processes import run_checked
+from harness.waiting import require
 
 from careless import sandbox
 from careless.installation import HOME, PATIENCE, PAUSE
@@ -264,14 +264,14 @@ class LargeDiskNearlyFull(Circumstance):
     def mount_backup_disk(folder):
         # The image is sparse, and takes a few MB.
         image = folder.with_suffix(".image")
-        run("truncate", "--size=200G", image)
-        run("mkfs.ext4", "-q", "-m0", "-O", "^has_journal,^resize_inode,sparse_super2", "-T", "largefile4", "-E", "lazy_itable_init=1", image)
-        run("mount", "-o", "loop,noinit_itable", image, folder)
+        run_checked("truncate", "--size=200G", image)
+        run_checked("mkfs.ext4", "-q", "-m0", "-O", "^has_journal,^resize_inode,sparse_super2", "-T", "largefile4", "-E", "lazy_itable_init=1", image)
+        run_checked("mount", "-o", "loop,noinit_itable", image, folder)
         image.unlink()
 
     def before_accident(self):
         disk = shutil.disk_usage(sandbox.BACKUPS)
-        run("fallocate", f"--length={disk.free - disk.total * 9 // 100}", sandbox.BACKUPS / "other-teams")
+        run_checked("fallocate", f"--length={disk.free - disk.total * 9 // 100}", sandbox.BACKUPS / "other-teams")
 
 
 class DiskWithSnapshots(Circumstance):
@@ -286,7 +286,7 @@ class DiskWithSnapshots(Circumstance):
 
     @staticmethod
     def mount_backup_disk(folder):
-        run("mount", "-t", "tmpfs", "-o", "size=2g", "tmpfs", folder)
+        run_checked("mount", "-t", "tmpfs", "-o", "size=2g", "tmpfs", folder)
 
     def before_start(self):
         self.site.config["backup"] |= {"min_free_space": f"{self.FLOOR}B", "scratch_directory": "/var/tmp"}
@@ -297,4 +297,4 @@ class DiskWithSnapshots(Circumstance):
         for file in sandbox.BACKUPS.glob("prod/*.db*"):
             os.link(file, snapshot / f"{file.name}.hourly")
         missing = sum(backup.stat().st_size for backup in sandbox.BACKUPS.glob("prod/*.db")) // 3
-        run("mount", "-o", f"remount,size={shutil.disk_usage(sandbox.BACKUPS).used + self.FLOOR - missing}", sandbox.BACKUPS)
+        run_checked("mount", "-o", f"remount,size={shutil.disk_usage(sandbox.BACKUPS).used + self.FLOOR - missing}", sandbox.BACKUPS)

@@ -12,7 +12,7 @@ from harness.hosts.host import Host
 from harness.hosts.monitor import CONFIG, WEBHOOK_PORT
 from harness.hosts.network import PREFIX, Network
 from harness.hosts.versions import Etcd
-from harness.hosts.waiting import RigError, poll, require
+from harness.waiting import HarnessError, poll, require
 
 from careless import sandbox
 
@@ -177,7 +177,7 @@ class Installation(Deployment):
     def take_backup(self, *flags):
         done = self.monitor.command("backup", "now", *flags)
         if done.returncode:
-            raise RigError(f"backup now failed before the accident: {done.stdout}{done.stderr}")
+            raise HarnessError(f"backup now failed before the accident: {done.stdout}{done.stderr}")
 
     def wait_for_members(self, seconds=PATIENCE):
         require(lambda: all(member.works() for member in self.members), seconds, "all members to work", PAUSE)
@@ -210,7 +210,7 @@ class Installation(Deployment):
                 failures.append(failure)
         if answer := poll(attempt, PATIENCE, 0.2):
             return answer
-        raise RigError(failures[-1])
+        raise HarnessError(failures[-1])
 
     def revision(self):
         return int(self.retry("kv/range", key=encode("/"))["header"]["revision"])

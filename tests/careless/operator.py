@@ -7,7 +7,7 @@ import time
 from harness.hosts import crashes
 from harness.hosts.clients import Failed, prefix_range
 from harness.hosts.terminal import type_in_terminal
-from harness.hosts.waiting import poll
+from harness.waiting import poll
 
 from careless.installation import HOME, PATIENCE
 from careless.reading import Step, asks_for_a_choice, needs_a_person, steps_in

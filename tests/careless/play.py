@@ -5,7 +5,7 @@ import traceback
 from dataclasses import dataclass
 
 from harness.hosts.monitor import WEBHOOK_PORT
-from harness.hosts.waiting import require
+from harness.waiting import require
 
 from careless import sandbox
 from careless.accidents import ACCIDENTS

@@ -20,9 +20,9 @@ from stage import CONFIG, SLACK_URL, Stage, Terminal
 
 from harness.certificates import Authority
 from harness.hosts import versions
-from harness.hosts.host import run
 from harness.hosts.monitor import start_postgres
-from harness.hosts.waiting import Repeating
+from harness.processes import run_checked
+from harness.waiting import Repeating
 
 MAX_PAGES, MAX_WORDS = 23, 20_000
 MAX_UPGRADE_WORDS = 500
@@ -363,7 +363,7 @@ def check_limits():
 
 def play(program, name):
     folder = Path(tempfile.mkdtemp())
-    run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
+    run_checked("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
     function, paths = SCENARIOS[name]
     stage = Stage(folder, program)
     reader = Reader(stage.terminal, paths)

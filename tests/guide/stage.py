@@ -22,9 +22,10 @@ sys.path.append(str(TESTS))
 from harness import Receiver  # noqa: E402
 from harness.certificates import NEW_KEY, Authority  # noqa: E402
 from harness.hosts import versions  # noqa: E402
-from harness.hosts.host import Host, run  # noqa: E402
+from harness.hosts.host import Host  # noqa: E402
 from harness.hosts.network import PREFIX, Network  # noqa: E402
-from harness.hosts.waiting import RigError, require  # noqa: E402
+from harness.processes import run_checked  # noqa: E402
+from harness.waiting import HarnessError, require  # noqa: E402
 
 CONFIG = "/etc/etcd-monitor/config.yaml"
 NAMES = ("etcd1", "etcd2", "etcd3")
@@ -66,7 +67,7 @@ class Terminal(Host):
                     os.write(screen, f"{answers.pop(0)}\n".encode())
                 elif meanwhile:
                     meanwhile(output.decode(errors="replace"))
-            raise RigError(f"`{command}` did not end:\n{output.decode(errors='replace')}")
+            raise HarnessError(f"`{command}` did not end:\n{output.decode(errors='replace')}")
         code = process.wait()
         os.close(screen)
         self.environment = dict(entry.split("=", 1) for entry in self.file("/run/environment").read_text().split("\0") if entry)
@@ -80,7 +81,7 @@ class Terminal(Host):
         process = self.spawn("bash", "-c", f"cd {self.directory}; exec {command}", log=log)
         require(lambda: ready in self.file(log).read_text() or process.poll() is not None, 60, f"`{ready}` from `{command}`", pause=0.1)
         if process.poll() is not None:
-            raise RigError(f"`{command}` ended:\n{self.file(log).read_text()}")
+            raise HarnessError(f"`{command}` ended:\n{self.file(log).read_text()}")
 
     def stop_monitor(self):
         self.kill("etcd-monitor", signal.SIGINT)
@@ -110,8 +111,8 @@ class Member(Host):
     def require_certificates(self, authority):
         self.write("/etc/etcd/ca.crt", authority.certificate.read_text())
         stem = self.file("/etc/etcd/server")
-        run("openssl", "req", "-x509", *NEW_KEY, "-keyout", f"{stem}.key", "-out", f"{stem}.crt", "-days", "365", "-subj", f"/O={self.name}",
-            "-CA", authority.certificate, "-CAkey", authority.key, "-addext", f"subjectAltName=DNS:{self.name}", "-addext", "basicConstraints=CA:FALSE")
+        run_checked("openssl", "req", "-x509", *NEW_KEY, "-keyout", f"{stem}.key", "-out", f"{stem}.crt", "-days", "365", "-subj", f"/O={self.name}",
+                    "-CA", authority.certificate, "-CAkey", authority.key, "-addext", f"subjectAltName=DNS:{self.name}", "-addext", "basicConstraints=CA:FALSE")
         self.run("chown etcd /etc/etcd/server.key")
         self.configure(cert_file="/etc/etcd/server.crt", key_file="/etc/etcd/server.key", trusted_ca_file="/etc/etcd/ca.crt", client_cert_auth="true")
 
@@ -172,7 +173,7 @@ class Stage:
 
     def make_leader(self, name):
         def leads():
-            with suppress(RigError):
+            with suppress(HarnessError):
                 self.etcdctl("endpoint health")
                 status = json.loads(self.etcdctl("endpoint status -w json"))[NAMES.index(name)]["Status"]
                 if status["leader"] == status["header"]["member_id"]:

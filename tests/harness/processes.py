@@ -11,6 +11,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Callable, Dict, List, Optional, Sequence, Tuple
 
+from .waiting import HarnessError
+
 ROOT = Path(__file__).resolve().parents[2]
 BIN = ROOT / "build/release/bin"
 
@@ -81,6 +83,14 @@ def run(argv: Sequence[str], timeout: float = 120) -> Ran:
         err.seek(0)
         return Ran(process.returncode, out.read().decode(errors="replace"), err.read().decode(errors="replace"), took,
                    usage.ru_utime + usage.ru_stime, usage.ru_maxrss * 1024 / 1e6)
+
+
+def run_checked(*command, stdin=None, timeout=120) -> str:
+    """Runs a command that sets the test up and must succeed. Returns its output."""
+    result = subprocess.run([str(word) for word in command], input=stdin or "", capture_output=True, text=True, timeout=timeout)
+    if result.returncode:
+        raise HarnessError(f"{' '.join(map(str, command))}: {result.stderr.strip()[-500:]}")
+    return result.stdout
 
 
 class Program:

@@ -5,7 +5,7 @@ import time
 from functools import partial
 
 from harness.hosts.clients import Client, Failed, NotConnected, encode
-from harness.hosts.waiting import Repeating
+from harness.waiting import Repeating
 from oracle.record import Request
 
 

@@ -16,10 +16,10 @@ from pathlib import Path
 sys.path.append(str(Path(__file__).resolve().parents[1]))
 from deployments.kubeadm import Kubeadm  # noqa: E402
 from harness.hosts import versions  # noqa: E402
-from harness.hosts.host import run  # noqa: E402
 from harness.hosts.kubernetes import images  # noqa: E402
 from harness.hosts.kubernetes.control_plane import PKI  # noqa: E402
-from harness.hosts.waiting import require  # noqa: E402
+from harness.processes import run_checked  # noqa: E402
+from harness.waiting import require  # noqa: E402
 from undelete_test import CELL, CTL, IN_NAMESPACES, OF_CLUSTER, start_kubernetes  # noqa: E402
 
 MINUTES = 20
@@ -50,7 +50,7 @@ class Deletions(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         folder = Path(tempfile.mkdtemp())
-        run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
+        run_checked("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
         cls.node = start_kubernetes(folder, "--event-ttl=7m")
         cls.node.write("/etc/etcd-monitor/config.yaml", json.dumps(CONFIG))
         cls.start_monitor()

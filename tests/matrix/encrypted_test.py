@@ -12,9 +12,9 @@ from pathlib import Path
 sys.path.append(str(Path(__file__).resolve().parents[1]))
 from deployments.kubeadm import Kubeadm  # noqa: E402
 from harness.hosts import versions  # noqa: E402
-from harness.hosts.host import run  # noqa: E402
 from harness.hosts.kubernetes.control_plane import PKI  # noqa: E402
-from harness.hosts.waiting import require  # noqa: E402
+from harness.processes import run_checked  # noqa: E402
+from harness.waiting import require  # noqa: E402
 from undelete_test import CELL, CTL, IN_NAMESPACES, OF_CLUSTER, OF_SHOP, ShopCase, start_kubernetes  # noqa: E402
 
 
@@ -30,7 +30,7 @@ class Encrypted(ShopCase):
 
     def test_the_command_in_the_alert_brings_it_back(self):
         folder = Path(tempfile.mkdtemp())
-        run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
+        run_checked("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
         node = self.node = start_kubernetes(folder, encrypted="*.*")
         node.write("/etc/monitor.yaml", json.dumps(CONFIG))
         node.spawn("etcd-monitor", "--config=/etc/monitor.yaml")

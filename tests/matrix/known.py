@@ -38,7 +38,7 @@ def load(path=FILE):
 def surprises(cell, violations, known):
     """Violations that are not listed, and listed ones that did not occur. Either fails the run."""
     found = [str(violation) for violation in violations if not any(each.allows(cell, violation) for each in known)]
-    if not any(violation.rule == "rig" for violation in violations):
+    if not any(violation.rule == "harness" for violation in violations):
         found += [f"listed, but no longer fails: {each.reason}" for each in known
                   if each.demands(cell) and not any(each.allows(cell, violation) for violation in violations)]
     return found

@@ -327,7 +327,7 @@ class Oracle(unittest.TestCase):
         self.assertEqual({expected.partition(":")[0] for _, _, expected in WRONG}, set(RULES))
 
     def test_a_cell_that_was_not_played_fails(self):
-        self.assertEqual(self.violations_after(sets(error="Traceback\nRigError: no leader\n")), ["rig: RigError: no leader"])
+        self.assertEqual(self.violations_after(sets(error="Traceback\nHarnessError: no leader\n")), ["harness: HarnessError: no leader"])
 
 
 class KnownFailures(unittest.TestCase):

@@ -14,10 +14,11 @@ from applications import Applications  # noqa: E402
 from cells import Cell  # noqa: E402
 from harness import Receiver  # noqa: E402
 from harness.hosts.clients import decode, prefix_range  # noqa: E402
-from harness.hosts.host import is_frozen, run  # noqa: E402
+from harness.hosts.host import is_frozen  # noqa: E402
 from harness.hosts.monitor import WEBHOOK_PORT  # noqa: E402
 from harness.hosts.network import Network  # noqa: E402
-from harness.hosts.waiting import Repeating, poll, require  # noqa: E402
+from harness.processes import run_checked  # noqa: E402
+from harness.waiting import Repeating, poll, require  # noqa: E402
 from oracle import news  # noqa: E402
 from oracle.record import Processes, Record, Seen, firing, seconds_of  # noqa: E402
 from scoring import faults  # noqa: E402
@@ -159,9 +160,9 @@ def main(options, path):
     threading.excepthook = lambda failure: fail(failure.exc_value)
     folder = path.with_suffix(".files")
     folder.mkdir(exist_ok=True)
-    run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
+    run_checked("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
     # faketime names its semaphore by a pid, which other cells have too, and a killed PostgreSQL leaves its memory there.
-    run("mount", "-t", "tmpfs", "tmpfs", "/dev/shm")
+    run_checked("mount", "-t", "tmpfs", "tmpfs", "/dev/shm")
     deployment = None
     try:
         deployment = cell.deployment(Network(folder), cell)

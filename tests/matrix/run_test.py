@@ -118,7 +118,7 @@ class Runner(unittest.TestCase):
                 ("right, but overloaded", {}, busy, "", NOT_JUDGED, False),
                 ("wrong, but overloaded", {"voters": 2}, busy, "", NOT_JUDGED, False),
                 ("the runner was interrupted before it added the delays", {}, None, "", NOT_JUDGED, False),
-                ("an error of the rig", {"error": "no leader"}, [], "", FAILED, False),
+                ("an error of the harness", {"error": "no leader"}, [], "", FAILED, False),
                 ("no record", None, [], "", FAILED, False),
                 ("no record, and overloaded", None, busy, "", NOT_JUDGED, False),
                 ("right, but crashed", {}, [], crash, CRASHED, True),

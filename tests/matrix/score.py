@@ -8,7 +8,7 @@ examples:
 
 exit codes:
   0  at most 3 answers are wrong, and at least 70 % of those about faults with a cause are right
-  1  the goal is missed, the monitor crashed, or the rig could not finish
+  1  the goal is missed, the monitor crashed, or the harness could not finish
   2  invalid arguments
   3  the goal is missed, but the machine was overloaded
 """

@@ -9,7 +9,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 
 from harness.hosts.monitor import CONFIG
-from harness.hosts.waiting import RigError, poll
+from harness.waiting import HarnessError, poll
 from on_call import Operator
 from oracle import claims, news
 from oracle.record import Comparison, Fault, Followed, bad_news, firing
@@ -49,7 +49,7 @@ class Stage:
         with self._choosing:
             free = [member for member in [*candidates, *self.members] if member not in self._taken]
             if not free:
-                raise RigError("the stories need more members than the cluster has")
+                raise HarnessError("the stories need more members than the cluster has")
             self._taken.add(free[0])
             return free[0]
 

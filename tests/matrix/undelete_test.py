@@ -18,13 +18,13 @@ sys.path.append(str(Path(__file__).resolve().parents[1]))
 from cells import Cell  # noqa: E402
 from deployments.kubeadm import Kubeadm  # noqa: E402
 from harness.hosts import versions  # noqa: E402
-from harness.hosts.host import run  # noqa: E402
 from harness.hosts.kubernetes import control_plane, images  # noqa: E402
 from harness.hosts.kubernetes.control_plane import MANIFESTS, PKI  # noqa: E402
 from harness.hosts.kubernetes.image_store import ImageStore  # noqa: E402
 from harness.hosts.kubernetes.node import Node  # noqa: E402
 from harness.hosts.network import PREFIX, Network  # noqa: E402
-from harness.hosts.waiting import require  # noqa: E402
+from harness.processes import run_checked  # noqa: E402
+from harness.waiting import require  # noqa: E402
 
 # The story only selects the images: one version of etcd.
 CELL = Cell("kubeadm/follower-dies", max(versions.installed()), Path(sys.argv[1]).resolve())
@@ -127,7 +127,7 @@ class Undelete(ShopCase):
     @classmethod
     def setUpClass(cls):
         folder = Path(tempfile.mkdtemp())
-        run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
+        run_checked("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
         cls.node = start_kubernetes(folder)
         cls.node.run("kubectl apply -f -; kubectl wait --for=condition=Established crd/widgets.example.com --timeout=100s", stdin=OF_CLUSTER)
 

@@ -14,8 +14,8 @@ from pathlib import Path
 from deletions_test import CONFIG
 from deployments.kubeadm import Kubeadm
 from harness.hosts import versions
-from harness.hosts.host import run
-from harness.hosts.waiting import require
+from harness.processes import run_checked
+from harness.waiting import require
 from undelete_test import CELL, CTL, IN_NAMESPACES, OF_CLUSTER, start_kubernetes
 
 # Each pass of the loop changes an annotation of a large object that Helm has created.
@@ -36,7 +36,7 @@ NAMED = r"widgets\.example\.com in the namespace shop, probably (from|written by
 class Writes(unittest.TestCase):
     def test_a_loop_is_named_after_a_compaction(self):
         folder = Path(tempfile.mkdtemp())
-        run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
+        run_checked("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
         node = start_kubernetes(folder)
         node.run("kubectl apply -f -; kubectl wait --for=condition=Established crd/widgets.example.com --timeout=100s", stdin=OF_CLUSTER)
         node.run("kubectl -n shop create --field-manager=helm -f -", stdin=json.dumps(

@@ -22,10 +22,11 @@ ROOT = HERE.parents[1]
 sys.path.append(str(HERE.parent / "start"))
 
 import installations_test as installations  # noqa: E402
-from harness.hosts.host import Host, run  # noqa: E402
+from harness.hosts.host import Host  # noqa: E402
 from harness.hosts.kubernetes import PROGRAMS, images  # noqa: E402
 from harness.hosts.network import PREFIX, Network  # noqa: E402
-from harness.hosts.waiting import Repeating, RigError  # noqa: E402
+from harness.processes import run_checked  # noqa: E402
+from harness.waiting import HarnessError, Repeating  # noqa: E402
 from installations_test import CELL, PROGRAM  # noqa: E402
 
 SLACK = """
@@ -97,12 +98,12 @@ class Hosts(Recipe, unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         folder = Path(tempfile.mkdtemp())
-        run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
+        run_checked("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
         cls.network = Network(folder)
         names = ",".join(f"IP:{address}" for address in ["127.0.0.1", *cls.ADDRESSES])
         request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 365"
-        run("sh", "-ec", f"cd {folder}; {request} -subj /CN=ca -keyout ca.key -out ca.crt; {request} -subj /CN=etcd -keyout etcd.key -out etcd.crt "
-                             f"-CA ca.crt -CAkey ca.key -addext basicConstraints=CA:FALSE -addext subjectAltName={names}")
+        run_checked("sh", "-ec", f"cd {folder}; {request} -subj /CN=ca -keyout ca.key -out ca.crt; {request} -subj /CN=etcd -keyout etcd.key -out etcd.crt "
+                                     f"-CA ca.crt -CAkey ca.key -addext basicConstraints=CA:FALSE -addext subjectAltName={names}")
 
     def type(self, command):
         return self.machine.run(f"cd; {command}", timeout=200)
@@ -273,10 +274,10 @@ class Compose(Recipe, installations.Compose):
 
 
 class Kubernetes(Recipe, installations.OnKubernetes):
-    """The rig does the work of CoreDNS and of a storage class."""
+    """The harness does the work of CoreDNS and of a storage class."""
 
     def publish_names(self):
-        with suppress(RigError):
+        with suppress(HarnessError):
             for line in self.type("""kubectl -n milvus get pods -o 'jsonpath={range .items[*]}{.metadata.name} {.status.podIP}{"\\n"}{end}'""").splitlines():
                 pod, _, address = line.partition(" ")
                 if pod.startswith("milvus-etcd-"):

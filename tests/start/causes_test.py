@@ -19,9 +19,9 @@ from staging import DATA, KEYS, YAML, Stage, peer_list
 
 from harness.certificates import DAY, Authority
 from harness.hosts import versions
-from harness.hosts.host import run
 from harness.hosts.network import PREFIX
-from harness.hosts.waiting import require
+from harness.processes import run_checked
+from harness.waiting import require
 
 CASES = {}
 ALL = ["m1", "m2", "m3"]
@@ -597,9 +597,9 @@ def cluster_has_only_v2_keys(stage):
         member.configure(enable_v2="true")
     stage.start_all()
     require(lambda: first.etcdctl("endpoint", "health") and third.etcdctl("endpoint", "health"), 60, "both clusters")
-    run("curl", "-sf", "-XPUT", f"{first.url(2379)}/v2/keys/leader", "-dvalue=pg1")
+    run_checked("curl", "-sf", "-XPUT", f"{first.url(2379)}/v2/keys/leader", "-dvalue=pg1")
     stage.expect("second-empty-cluster", ["m3"])
-    assert "pg1" in run("curl", "-sf", f"{third.url(2379)}/v2/keys/leader")
+    assert "pg1" in run_checked("curl", "-sf", f"{third.url(2379)}/v2/keys/leader")
 
 
 @case
@@ -796,7 +796,7 @@ def config_init_and_check_count_the_members(stage):
 
 def play(name, program):
     folder = Path(tempfile.mkdtemp())
-    run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
+    run_checked("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
     stage = Stage(folder, program)
     stage.name = name
     try:

@@ -22,13 +22,13 @@ from cells import Cell  # noqa: E402
 from deployments.kubeadm import Kubeadm  # noqa: E402
 from harness.hosts import versions  # noqa: E402
 from harness.hosts.booted import BootedHost  # noqa: E402
-from harness.hosts.host import run  # noqa: E402
 from harness.hosts.kubernetes import control_plane, images  # noqa: E402
 from harness.hosts.kubernetes.control_plane import MANIFESTS, PKI  # noqa: E402
 from harness.hosts.kubernetes.image_store import ImageStore  # noqa: E402
 from harness.hosts.kubernetes.node import NETWORKS, POD_NETWORK, Node  # noqa: E402
 from harness.hosts.network import PREFIX, Network  # noqa: E402
-from harness.hosts.waiting import Repeating, RigError, require  # noqa: E402
+from harness.processes import run_checked  # noqa: E402
+from harness.waiting import HarnessError, Repeating, require  # noqa: E402
 from operator_steps import Operator, change_arguments, change_variables  # noqa: E402
 
 PROGRAM = Path(sys.argv[1]).resolve()
@@ -203,7 +203,7 @@ class Compose(Installation):
 class OnKubernetes(Installation):
     def start_node(self):
         folder = Path(tempfile.mkdtemp())
-        run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
+        run_checked("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
         self.network = Network(folder)
         self.machine = node = Node(self.network, "node", f"{PREFIX}.11")
         node.file("/usr/local/bin/etcd-monitor").symlink_to(PROGRAM)
@@ -219,7 +219,7 @@ class OnKubernetes(Installation):
         del network["plugins"][0]["ipam"]["rangeEnd"]
         node.write(f"{NETWORKS}/pods.conflist", json.dumps(network))
         node.in_network("echo 1 >/proc/sys/net/ipv4/ip_forward")
-        run("ip", "route", "add", "10.244.0.0/24", "via", node.address)
+        run_checked("ip", "route", "add", "10.244.0.0/24", "via", node.address)
         control_plane.run_phases(node, "control-plane all")
         file = node.file(f"{MANIFESTS}/kube-controller-manager.yaml")
         file.write_text(file.read_text().replace(control_plane.CONTROLLERS, "*"))
@@ -285,7 +285,7 @@ class KubeadmNode(OnKubernetes):
 
 
 class StatefulSet(OnKubernetes):
-    """Three pods with persistent volumes, in the namespace `db`. The rig does the work of CoreDNS."""
+    """Three pods with persistent volumes, in the namespace `db`. The harness does the work of CoreDNS."""
 
     PODS = [f"etcd-{number}" for number in range(3)]
     endpoints = [f"http://{pod}.etcd.db.svc:2379" for pod in PODS]
@@ -303,7 +303,7 @@ class StatefulSet(OnKubernetes):
         return super().type(f"export BUSYBOX_IMAGE={images.REGISTRY}/busybox:1; {command}")
 
     def publish_names(self):
-        with suppress(RigError):
+        with suppress(HarnessError):
             for line in self.type("""kubectl -n db get pods -o 'jsonpath={range .items[*]}{.metadata.name} {.status.podIP}{"\\n"}{end}'""").splitlines():
                 name, _, address = line.partition(" ")
                 self.network.dns.set(f"{name}.etcd.db.svc", address if self.has_names else None)

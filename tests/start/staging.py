@@ -14,9 +14,10 @@ sys.path.append(str(HERE.parent))
 
 from harness.certificates import NEW_KEY, Authority  # noqa: E402
 from harness.hosts import versions  # noqa: E402
-from harness.hosts.host import Host, run  # noqa: E402
+from harness.hosts.host import Host  # noqa: E402
 from harness.hosts.network import PREFIX, Network  # noqa: E402
-from harness.hosts.waiting import require  # noqa: E402
+from harness.processes import run_checked  # noqa: E402
+from harness.waiting import require  # noqa: E402
 from operator_steps import Operator, change_variables  # noqa: E402
 
 DATA = "/var/lib/etcd"
@@ -60,9 +61,9 @@ class Member:
 
     def issue(self, stem, names=None, authority=None, usage="serverAuth,clientAuth"):
         authority, file = authority or self.stage.authority, self.host.file(f"/etc/etcd/{stem}")
-        run("openssl", "req", "-x509", *NEW_KEY, "-keyout", f"{file}.key", "-out", f"{file}.crt", "-days", "365", "-subj", f"/O={self.name}",
-            "-CA", authority.certificate, "-CAkey", authority.key, "-addext", f"subjectAltName={names or f'IP:{self.host.address},IP:127.0.0.1'}",
-            "-addext", "basicConstraints=CA:FALSE", "-addext", f"extendedKeyUsage={usage}")
+        run_checked("openssl", "req", "-x509", *NEW_KEY, "-keyout", f"{file}.key", "-out", f"{file}.crt", "-days", "365", "-subj", f"/O={self.name}",
+                    "-CA", authority.certificate, "-CAkey", authority.key, "-addext", f"subjectAltName={names or f'IP:{self.host.address},IP:127.0.0.1'}",
+                    "-addext", "basicConstraints=CA:FALSE", "-addext", f"extendedKeyUsage={usage}")
         self.host.run(f"chown etcd /etc/etcd/{stem}.key")
 
     def start(self):

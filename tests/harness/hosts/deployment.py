@@ -7,13 +7,14 @@ import signal
 import threading
 from contextlib import suppress
 
+from ..processes import run_checked
 from ..slow_sync import Disk
+from ..waiting import HarnessError, poll, require
 from .clients import Client, Failed, encode
-from .host import Host, run
+from .host import Host
 from .monitor import Monitor
 from .network import PREFIX
 from .stand_in import Refused
-from .waiting import RigError, poll, require
 
 DATA_DIR = "/var/lib/etcd"
 DISK_SIZE = "512m"
@@ -165,10 +166,10 @@ class Deployment:
                 return Client(member, timeout=10).call(path, **body)
             except Failed as error:
                 last = error
-        raise RigError(f"no member serves {path}: {last}")
+        raise HarnessError(f"no member serves {path}: {last}")
 
     def save_snapshot(self, file):
-        run(*self.etcdctl(self.leader()), "snapshot", "save", file)
+        run_checked(*self.etcdctl(self.leader()), "snapshot", "save", file)
 
     def restore(self, snapshot):
         """Restores all members without the product."""
@@ -176,9 +177,9 @@ class Deployment:
             member.stop()
         for member in self.members:
             member.lose_data()
-            run(member.etcd.restorer, "snapshot", "restore", snapshot, "--skip-hash-check", f"--name={member.name}",
-                f"--data-dir={member.data}/new", f"--initial-cluster={self.initial_cluster()}",
-                f"--initial-advertise-peer-urls={member.peer_url}", f"--initial-cluster-token={snapshot.stem}")
+            run_checked(member.etcd.restorer, "snapshot", "restore", snapshot, "--skip-hash-check", f"--name={member.name}",
+                        f"--data-dir={member.data}/new", f"--initial-cluster={self.initial_cluster()}",
+                        f"--initial-advertise-peer-urls={member.peer_url}", f"--initial-cluster-token={snapshot.stem}")
             (member.data / "new/member").rename(member.data / "member")
             (member.data / "new").rmdir()
         for member in self.members:

@@ -8,19 +8,12 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from . import crashes
-from .waiting import RigError, require
+from ..processes import run_checked
+from ..waiting import HarnessError, require
 
 SYSTEM_PATH = "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 # The machine that runs the tests may have these. A host has them only if its deployment installs them.
 NOT_INSTALLED = ("etcd etcdctl etcdutl etcd-monitor systemctl journalctl docker podman kubectl crictl helm ssh scp").split()
-
-
-def run(*command, stdin=None, timeout=120):
-    """Runs a command of the rig, which must succeed, and returns its output."""
-    result = subprocess.run([str(word) for word in command], input=stdin or "", capture_output=True, text=True, timeout=timeout)
-    if result.returncode:
-        raise RigError(f"{' '.join(map(str, command))}: {result.stderr.strip()[-500:]}")
-    return result.stdout
 
 
 def processes():
@@ -74,7 +67,7 @@ class Host:
         holder = subprocess.Popen(["unshare", "--net", "--mount", "--uts", "--ipc", "--pid", "--fork", "--mount-proc", "bash", "-c", script],
                                   cwd=self.folder, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, env=self.environment)
         if holder.stdout.readline() != b"ready\n":
-            raise RigError(f"the host {name} could not be set up")
+            raise HarnessError(f"the host {name} could not be set up")
         self.init = next(pid for pid, _, _, parent in processes() if parent == holder.pid)
         self.enter = ["nsenter", f"--target={self.init}", "--net", "--mount", "--uts", "--ipc", "--pid"]
         self.write("/etc/hosts", f"127.0.0.1 localhost\n::1 localhost\n127.0.1.1 {name}\n")
@@ -83,7 +76,7 @@ class Host:
         self.move_to(address)
 
     def file(self, path):
-        """Where the rig finds a file of this host."""
+        """Where the harness finds a file of this host."""
         return Path(f"/proc/{self.init}/root") / path.lstrip("/")
 
     def write(self, path, text, mode=0o644):
@@ -104,7 +97,7 @@ class Host:
                 target.symlink_to(program)
 
     def run(self, script, **options):
-        return run("env", "-i", *(f"{name}={value}" for name, value in self.environment.items()), *self.enter, "bash", "-ec", script, **options)
+        return run_checked("env", "-i", *(f"{name}={value}" for name, value in self.environment.items()), *self.enter, "bash", "-ec", script, **options)
 
     def spawn(self, *command, log="/var/log/messages"):
         with self.file(log).open("ab") as output:
@@ -115,7 +108,7 @@ class Host:
         return process
 
     def pids(self, program, argument=None):
-        """The processes of this name, and with this first argument, that use the network of this host, by their ids in the rig."""
+        """The processes of this name, and with this first argument, that use the network of this host, by their ids in the harness."""
         own, found = os.readlink(f"/proc/{self.init}/ns/net"), []
         for pid, name, state, _ in processes():
             with suppress(OSError):
@@ -132,7 +125,7 @@ class Host:
         require(lambda: not pids & set(self.pids(program)), 60, f"the end of {program} on {self.name}", pause=0.1)
 
     def in_network(self, script, **options):
-        return run("nsenter", f"--target={self.init}", "--net", "sh", "-ec", script, **options)
+        return run_checked("nsenter", f"--target={self.init}", "--net", "sh", "-ec", script, **options)
 
     def move_to(self, address):
         """Gives the host another address, or none. The MAC address follows it, so that no neighbour has a stale one."""

@@ -8,9 +8,10 @@ from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 from . import crashes
-from .host import Host, run
+from ..processes import run_checked
+from ..waiting import require
+from .host import Host
 from .network import PREFIX
-from .waiting import require
 
 CONFIG = "/etc/etcd-monitor/config.yaml"
 # Tells the service from the commands that the operator runs beside it.
@@ -96,7 +97,7 @@ class Monitor:
 
     def reload(self):
         for host in self.hosts:
-            run("kill", "-HUP", min(host.pids("etcd-monitor", SERVICE)))
+            run_checked("kill", "-HUP", min(host.pids("etcd-monitor", SERVICE)))
 
     @contextmanager
     def cut_off_from(self, members):

@@ -5,8 +5,8 @@ import subprocess
 from contextlib import contextmanager
 
 from . import stand_in
-from .host import run
-from .waiting import require
+from ..processes import run_checked
+from ..waiting import require
 
 PREFIX = "10.77.0"
 
@@ -16,7 +16,7 @@ class NameServer:
         self.address, self._names, self._file = address, {}, folder / f"names-{address}"
         self._file.touch()
         pid_file = folder / f"names-{address}.pid"
-        run("ip", "address", "add", f"{address}/24", "dev", "switch")
+        run_checked("ip", "address", "add", f"{address}/24", "dev", "switch")
         self._process = subprocess.Popen(
             ["dnsmasq", "--keep-in-foreground", "--conf-file=/dev/null", "--no-resolv", "--no-hosts", "--local=/#/", "--user=root",
              "--bind-interfaces", f"--listen-address={address}", f"--addn-hosts={self._file}", f"--pid-file={pid_file}",
@@ -35,25 +35,25 @@ class Network:
 
     def __init__(self, folder):
         self.folder, self.hosts, self._ssh_servers = folder, [], {}
-        run("sh", "-ec", "ip link set lo up; ip link add name switch type bridge; ip link set switch address 02:ff:00:00:00:01 up")
+        run_checked("sh", "-ec", "ip link set lo up; ip link add name switch type bridge; ip link set switch address 02:ff:00:00:00:01 up")
         self.dns = NameServer(folder, self.address)
         (folder / "ssh").mkdir()
 
     def connect(self, host):
         self.hosts.append(host)
-        run("sh", "-ec", f"ip link add name {self._port(host)} type veth peer name eth0 netns {host.init}; "
-                         f"ip link set {self._port(host)} master switch up")
+        run_checked("sh", "-ec", f"ip link add name {self._port(host)} type veth peer name eth0 netns {host.init}; "
+                                 f"ip link set {self._port(host)} master switch up")
 
     def _port(self, host):
         return f"port{self.hosts.index(host)}"
 
     @contextmanager
     def unplugged(self, host):
-        run("ip", "link", "set", self._port(host), "nomaster")
+        run_checked("ip", "link", "set", self._port(host), "nomaster")
         try:
             yield
         finally:
-            run("ip", "link", "set", self._port(host), "master", "switch")
+            run_checked("ip", "link", "set", self._port(host), "master", "switch")
 
     def accept_ssh(self, host):
         """Lets ssh run commands on this host, and scp copy to its /var/tmp."""

@@ -1,4 +1,4 @@
-"""Programs such as docker, which act on other hosts. The rig does their work, with the input and output of the caller."""
+"""Programs such as docker, which act on other hosts. The harness does their work, with the input and output of the caller."""
 
 import json
 import os
@@ -11,10 +11,10 @@ import threading
 CLIENT = """#!/usr/bin/python3
 import json, os, socket, sys
 os.chdir({folder!r})
-with socket.socket(socket.AF_UNIX) as rig:
-    rig.connect({name!r})
-    socket.send_fds(rig, [json.dumps(sys.argv[1:]).encode()], [0, 1, 2])
-    sys.exit(rig.recv(1)[0])
+with socket.socket(socket.AF_UNIX) as harness:
+    harness.connect({name!r})
+    socket.send_fds(harness, [json.dumps(sys.argv[1:]).encode()], [0, 1, 2])
+    sys.exit(harness.recv(1)[0])
 """
 
 

@@ -12,7 +12,7 @@ import yaml
 from harness.certificates import Authority
 from harness.hosts import crashes
 from harness.hosts.deployment import Deployment, Member
-from harness.hosts.host import SYSTEM_PATH, processes, run
+from harness.hosts.host import SYSTEM_PATH, processes
 from harness.hosts.kubernetes import PROGRAMS, chart, control_plane, images
 from harness.hosts.kubernetes.control_plane import MANIFESTS, PKI
 from harness.hosts.kubernetes.image_store import ImageStore
@@ -20,7 +20,8 @@ from harness.hosts.kubernetes.node import POD_ADDRESS, Node
 from harness.hosts.monitor import CONFIG, Monitor
 from harness.hosts.network import PREFIX
 from harness.hosts.versions import SOURCE
-from harness.hosts.waiting import Repeating, poll, require
+from harness.processes import run_checked
+from harness.waiting import Repeating, poll, require
 
 # Like `kubectl exec`, it has the network and the user of the pod. But it needs no API server, and can use the files of the node.
 COMMAND = f"""#!/bin/sh
@@ -92,7 +93,7 @@ class MonitorPod(Monitor):
     def __init__(self, deployment):
         self.deployment, network = deployment, deployment.network
         self.backups = Path("/var/backups")
-        run("mount", "-t", "tmpfs", "-o", f"mode=755,uid={images.MONITOR_USER}", "tmpfs", self.backups)
+        run_checked("mount", "-t", "tmpfs", "-o", f"mode=755,uid={images.MONITOR_USER}", "tmpfs", self.backups)
         self.hosts = [Node(network, "worker", f"{PREFIX}.101")]
         self.host.install(PROGRAMS / "helm", *deployment.cell.etcd.programs)
         self.host.file("/usr/local/lib/etcd-monitor").symlink_to(deployment.cell.program)
@@ -177,14 +178,14 @@ class Kubeadm(Deployment):
 
     @classmethod
     def prepare(cls, cells):
-        run(SOURCE / "scripts/fetch/get-kubernetes.sh", timeout=1800)
+        run_checked(SOURCE / "scripts/fetch/get-kubernetes.sh", timeout=1800)
         for store in {store.folder: store for store in map(ImageStore, cells)}.values():
             store.build()
 
     def connect_pods(self):
         """What a network plugin and CoreDNS do. The chart's Service is headless, and also lists pods that are not ready."""
         route = f"ip route add {POD_ADDRESS} via {self.monitor.host.address}"
-        run(*route.split())
+        run_checked(*route.split())
         self.monitor.host.in_network("echo 1 >/proc/sys/net/ipv4/ip_forward")
         for node in self.nodes:
             node.in_network(route)

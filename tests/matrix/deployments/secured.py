@@ -6,7 +6,7 @@ import ssl
 from deployments.plain import Plain, Service
 from harness.certificates import Authority
 from harness.hosts.clients import encode
-from harness.hosts.host import run
+from harness.processes import run_checked
 
 PKI = "/etc/etcd/pki"
 SECRETS = "/etc/etcd-monitor"
@@ -38,7 +38,7 @@ class Secured(Plain):
     def __init__(self, network, cell):
         super().__init__(network, cell)
         self.authority = Authority.create(network.folder)
-        run("openssl", "ecparam", "-name", "prime256v1", "-genkey", "-noout", "-out", network.folder / "jwt.key")
+        run_checked("openssl", "ecparam", "-name", "prime256v1", "-genkey", "-noout", "-out", network.folder / "jwt.key")
         for member in self.members:
             self._issue(member.host, PKI, "server", "peer")
         for host in self.monitor.hosts:

@@ -22,7 +22,7 @@ class Violation(NamedTuple):
 def judge(record):
     """The first violation of each kind, in the order of time."""
     if record.error:
-        return [Violation(record.ended, "rig", record.error.strip().splitlines()[-1])]
+        return [Violation(record.ended, "harness", record.error.strip().splitlines()[-1])]
     truth, first = Truth(record), {}
     for violation in sorted(Violation(at, rule, text) for rule, check in RULES.items() for at, text in check(record, truth)):
         first.setdefault(re.sub(r"\d[\d.]*", "", str(violation)), violation)

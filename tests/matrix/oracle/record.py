@@ -29,7 +29,7 @@ class Fault(NamedTuple):
 class Processes(NamedTuple):
     at: float
     absent: list       # members without a process
-    late: float        # seconds by which the rig itself was late
+    late: float        # seconds by which the harness itself was late
     frozen: Sequence[str] = ()  # members whose process a signal has stopped
 
 
@@ -108,7 +108,7 @@ class Record:
     open_alerts: list = field(default_factory=list)
     incidents: list = field(default_factory=list)
     report: list = field(default_factory=list)
-    error: str | None = None                          # why the rig could not finish
+    error: str | None = None                          # why the harness could not finish
     late_seconds: int | None = None                   # see overload.py; the runner adds it afterwards
 
     def save(self, path):

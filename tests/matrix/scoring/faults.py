@@ -9,7 +9,7 @@ from contextlib import ExitStack, contextmanager, suppress
 from typing import Any, Callable, Iterator, NamedTuple
 
 from harness.hosts.clients import Client, Failed, encode, prefix_range
-from harness.hosts.waiting import Repeating, require
+from harness.waiting import Repeating, require
 from stories.resources import MEGABYTE, delayed_syncs, fill_database, free_space, write_values
 
 FLAGS = {"quota-backend-bytes": 64 * MEGABYTE}

@@ -9,7 +9,7 @@ from contextlib import ExitStack
 from datetime import UTC, datetime
 from typing import NamedTuple
 
-from harness.hosts.waiting import RigError, require
+from harness.waiting import HarnessError, require
 from oracle.record import Look
 from scoring.faults import FAULTS, FLAGS, HEALTHY, TRAFFIC, harmless
 from scoring.statements import LOAD
@@ -84,7 +84,7 @@ def ask(stage, fault, about=None):
     def output(*command):
         done = stage.monitor.command(*command)
         if not done.stdout:
-            raise RigError(f"`etcd-monitor {' '.join(command)}` printed nothing: {done.stderr.strip()}")
+            raise HarnessError(f"`etcd-monitor {' '.join(command)}` printed nothing: {done.stderr.strip()}")
         return done.stdout
 
     def get(path):
@@ -117,7 +117,7 @@ def play(stage, steps):
             running.pop().join()
         traffic.close()
         if stage.record.error:
-            raise RigError("a fault could not be staged")
+            raise HarnessError("a fault could not be staged")
         stage.deployment.wait_for_members()
 
     time.sleep(WARM_UP)

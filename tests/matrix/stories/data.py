@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from harness.hosts.clients import Client
 from harness.hosts.versions import SOURCE
-from harness.hosts.waiting import RigError
+from harness.waiting import HarnessError
 from stories import story
 from stories.operations import replace
 from stories.resources import write_all_values
@@ -72,7 +72,7 @@ def run_script(stage, script, began):
 
 
 def restore(stage, file, *source):
-    """Without `source`, the product chooses the data. If it fails, the rig restores `file`."""
+    """Without `source`, the product chooses the data. If it fails, the harness restores `file`."""
     stage.wait_for_other_story()
     scripts = write_scripts(stage, *source)
     if not (scripts and run_script(stage, scripts["restore"], time.time())):
@@ -103,7 +103,7 @@ def members_diverge(stage):
         member.stop(signal.SIGTERM)
         file = member.data / DATABASE
         if good not in file.read_bytes():
-            raise RigError("the value is not in the database file")
+            raise HarnessError("the value is not in the database file")
         file.write_bytes(file.read_bytes().replace(good, bad))
         member.start()
         stage.follow_advice(fault)

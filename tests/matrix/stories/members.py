@@ -4,7 +4,7 @@ import os
 import signal
 import time
 
-from harness.hosts.waiting import poll
+from harness.waiting import poll
 from stories import story
 from stories.operations import replace
 

@@ -4,7 +4,7 @@ import time
 from contextlib import suppress
 
 from harness.hosts.clients import Client, Failed
-from harness.hosts.waiting import Repeating
+from harness.waiting import Repeating
 from stories import story
 
 

@@ -3,7 +3,7 @@
 import signal
 import time
 
-from harness.hosts.waiting import poll, require
+from harness.waiting import poll, require
 from stories import story
 
 

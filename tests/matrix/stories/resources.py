@@ -9,7 +9,7 @@ from functools import partial
 
 from harness.hosts.clients import Client, Failed, prefix_range
 from harness.hosts.monitor import AUTO_REPAIR
-from harness.hosts.waiting import Repeating, RigError, poll, require
+from harness.waiting import HarnessError, Repeating, poll, require
 from oracle import news
 from stories import story
 
@@ -156,7 +156,7 @@ def fill_database(stage):
         error = write_values(stage.deployment.leader(), 400, MEGABYTE // 4, keys=4)
         if "space exceeded" in str(error):
             return
-    raise RigError(f"the database did not fill up: {error}")
+    raise HarnessError(f"the database did not fill up: {error}")
 
 
 def accepts_writes(stage):

@@ -1,18 +1,21 @@
-"""A host with its own processes, network and root file system. It has no connection to the machine's network."""
+"""A host with its own root file system, which boots real systemd or Docker. It has no connection to the machine's network."""
 
 import os
 import pathlib
 import signal
 import subprocess
 import tempfile
-import time
+
+from ...processes import ROOT
+from ...waiting import poll
 
 HERE = pathlib.Path(__file__).resolve().parent
-DEPS = HERE.parents[3] / ".deps"
+DEPS = ROOT / ".deps"
 NAMESPACES = ["--mount", "--pid", "--net", "--uts", "--ipc"]
 # Nothing is inherited: a proxy or DOCKER_HOST would lead out of the test.
 ENVIRONMENT = {"PATH": "/usr/local/bin:/usr/sbin:/usr/bin", "HOME": "/root"}
 TIMEOUT_SECONDS = 420
+READY = "The root is ready."
 
 
 class BootedHost:
@@ -29,13 +32,10 @@ class BootedHost:
         self._init = None
 
     def __enter__(self):
-        deadline = time.monotonic() + TIMEOUT_SECONDS
-        while "The root is ready." not in self._log.read_text():
-            if self._unshare.poll() is not None or time.monotonic() > deadline:
-                log = self._log.read_text()
-                self.__exit__()
-                raise AssertionError(f"{self.name} did not boot:\n{log}")
-            time.sleep(0.1)
+        poll(lambda: READY in self._log.read_text() or self._unshare.poll() is not None, TIMEOUT_SECONDS, pause=0.1)
+        if READY not in (log := self._log.read_text()):
+            self.__exit__()
+            raise AssertionError(f"{self.name} did not boot:\n{log}")
         self._init = int(subprocess.check_output(["pgrep", "--parent", str(self._unshare.pid)]))
         return self
 

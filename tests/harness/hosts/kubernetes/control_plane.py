@@ -5,7 +5,7 @@ import shutil
 import subprocess
 from contextlib import contextmanager, suppress
 
-from ..waiting import RigError, require
+from ...waiting import HarnessError, require
 from .images import KUBERNETES_TAG, REGISTRY
 
 API_VERSION = "kubeadm.k8s.io/v1beta4"
@@ -65,7 +65,7 @@ def join(worker, node):
 
 
 def api_server_is_ready(node):
-    with suppress(RigError, subprocess.TimeoutExpired):
+    with suppress(HarnessError, subprocess.TimeoutExpired):
         return node.run(f"curl --silent --fail --max-time 3 --cacert {PKI}/ca.crt https://{node.address}:6443/readyz") == "ok"
     return False
 

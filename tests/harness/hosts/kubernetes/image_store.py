@@ -6,7 +6,7 @@ import tempfile
 from pathlib import Path
 
 from . import RUNTIME, images
-from ..host import run
+from ...processes import run_checked
 from ..versions import SOURCE
 
 SNAPSHOTS = "io.containerd.snapshotter.v1.overlayfs"
@@ -39,8 +39,8 @@ class ImageStore:
                 return
             for number, image in enumerate(wanted):
                 image.save(Path(scratch, f"{number}.tar"))
-            run("unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child", "sh", "-ec", IMPORT, "sh", scratch,
-                RUNTIME / "usr/bin", timeout=600)
+            run_checked("unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child", "sh", "-ec", IMPORT, "sh", scratch,
+                        RUNTIME / "usr/bin", timeout=600)
             shutil.rmtree(self.folder, ignore_errors=True)
             Path(scratch, "root").rename(self.folder)
             record.write_text(digests)

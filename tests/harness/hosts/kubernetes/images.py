@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from . import PROGRAMS, RUNTIME
-from ..host import run
+from ...processes import run_checked
 
 REGISTRY = "images.test"
 # The control plane has the version of kubeadm, whatever its tag says.
@@ -60,7 +60,7 @@ class Image:
                 archive.add(file, name, filter=lambda entry: setattr(entry, "mode", 0o755) or entry)
         # Many cells share a few cores, and idle threads of Go would spin on them.
         config = {"Env": [f"PATH=/{BIN}", "GOMAXPROCS=1"], **self.config}
-        description = {"os": "linux", "architecture": run("dpkg", "--print-architecture").strip(), "config": config,
+        description = {"os": "linux", "architecture": run_checked("dpkg", "--print-architecture").strip(), "config": config,
                        "rootfs": {"type": "layers", "diff_ids": ["sha256:" + hashlib.sha256(layer.getbuffer()).hexdigest()]}}
         manifest = [{"Config": "config.json", "RepoTags": [f"{REGISTRY}/{self.name}"], "Layers": ["layer.tar"]}]
         with tarfile.open(path, "w") as archive:
@@ -84,7 +84,7 @@ def of_control_plane(etcd_versions):
 
 def of_monitor(program):
     """As the Dockerfile makes it, but from the program alone, which may be that of a release."""
-    installed = run("/sbin/ldconfig", "--print-cache")
+    installed = run_checked("/sbin/ldconfig", "--print-cache")
     libraries = [re.search(rf"=> (\S+/{re.escape(name)})$", installed, re.MULTILINE)[1] for name in LOADED_LIBRARIES]
     config = {"Env": [f"PATH=/{BIN}"], "User": f"{MONITOR_USER}:{MONITOR_USER}", "Entrypoint": ["etcd-monitor"]}
     return Image("etcd-monitor:matrix", {"etcd-monitor": program}, config, libraries)

@@ -4,8 +4,8 @@ import json
 from contextlib import suppress
 
 from . import PROGRAMS, RUNTIME
+from ...waiting import require
 from ..host import Host
-from ..waiting import require
 from .images import REGISTRY
 
 # The kubelet sets these for the whole machine, unless it finds these values.
