@@ -6,12 +6,12 @@ from contextlib import suppress
 from types import SimpleNamespace
 
 from deployments.plain import JOURNALCTL
+from harness import etcds
 from harness.hosts.clients import Client, Failed, decode, encode
 from harness.hosts.deployment import DATA_DIR, Deployment, Member
 from harness.hosts.host import Host
 from harness.hosts.monitor import CONFIG, WEBHOOK_PORT
 from harness.hosts.network import PREFIX, Network
-from harness.hosts.versions import Etcd
 from harness.waiting import HarnessError, poll, require
 
 from careless import sandbox
@@ -128,8 +128,8 @@ class Installation(Deployment):
 
     member_type = Service
 
-    def __init__(self, minor, members):
-        etcd = Etcd(minor, sandbox.ETCD)
+    def __init__(self, members):
+        etcd = etcds.Version(sandbox.ETCD)
         self.flags = {"bcrypt-cost": 4}
         if members == 1:
             self.flags |= {"heartbeat-interval": 50, "election-timeout": 500}

@@ -88,7 +88,7 @@ def play(draw, root, program, etcd):
     site = None
     try:
         sandbox.enter(root, program, etcd, mount_backup_disk)
-        site = Installation(etcd.minor, draw.accident.members)
+        site = Installation(draw.accident.members)
         writers = Writers(site)
         accident, oracle = draw.accident(site, writers), Oracle(site, writers)
         circumstances = [each(accident, oracle) for each in draw.circumstances]

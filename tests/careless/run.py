@@ -31,7 +31,8 @@ from pathlib import Path  # noqa: E402
 
 from careless.oracle import DEAD_END  # noqa: E402
 from careless.play import ERROR, GOAL, Draw, play  # noqa: E402
-from harness.hosts import crashes, versions  # noqa: E402
+from harness import ROOT, etcds  # noqa: E402
+from harness.hosts import crashes  # noqa: E402
 from harness.hosts.host import SYSTEM_PATH  # noqa: E402
 
 GATE = ("keys-overwritten+clients-keep-writing+another-cluster", "full-of-keys+key-below-root+login",
@@ -49,8 +50,8 @@ def parse_arguments():
     add("--random", type=int, default=0, metavar="N", help="N consecutive seeds from a random start")
     add("--list", action="store_true", help="only print what the seeds draw")
     add("--jobs", type=int, default=4, help="seeds at a time (default: 4)")
-    add("--etcd", choices=list(versions.installed()), default=max(versions.installed(), default=None), help="default: the newest")
-    add("--output", type=Path, default=versions.SOURCE / "build/careless", help="folder for the transcripts")
+    add("--etcd", choices=list(etcds.by_minor()), default=max(etcds.by_minor(), default=None), help="default: the newest")
+    add("--output", type=Path, default=ROOT / "build/careless", help="folder for the transcripts")
     add("--root", type=Path, help=argparse.SUPPRESS)  # this process is a seed
     options = parser.parse_intermixed_args()
     first = random.randrange(1_000_000)
@@ -123,7 +124,7 @@ def main():
         return 0
     if options.root:
         [draw] = options.draws.values()
-        print(f"\n{RESULT}{json.dumps(play(draw, options.root, options.program, versions.installed()[options.etcd]))}")
+        print(f"\n{RESULT}{json.dumps(play(draw, options.root, options.program, etcds.by_minor()[options.etcd]))}")
         return 0
     options.output.mkdir(parents=True, exist_ok=True)
     with ThreadPoolExecutor(options.jobs) as pool:

@@ -18,8 +18,8 @@ from pages import GUIDE, ROOT, Page
 from reader import Command, Reader, eventually
 from stage import CONFIG, SLACK_URL, Stage, Terminal
 
+from harness import etcds
 from harness.certificates import Authority
-from harness.hosts import versions
 from harness.hosts.monitor import start_postgres
 from harness.processes import run_checked
 from harness.waiting import Repeating
@@ -58,7 +58,7 @@ def demo(stage, reader):
     page, terminal = "getting-started.md", stage.terminal
     # `make demo` installs Debian's etcd, links bin/etcd-monitor and runs this.
     assert reader.pages[page].code("bash")[0] == "make demo\n"
-    terminal.install(*versions.installed()["3.4"].programs)
+    terminal.install(*etcds.by_minor()["3.4"].programs)
     reader.type("mkdir bin; ln -s /usr/local/bin/etcd-monitor bin/")
     new_terminal = dict(terminal.environment)
     terminal.start("bin/etcd-monitor demo --max-latency-ms=5000", ready="Ctrl-C")

@@ -19,9 +19,8 @@ from pathlib import Path
 TESTS = Path(__file__).resolve().parents[1]
 sys.path.append(str(TESTS))
 
-from harness import Receiver  # noqa: E402
+from harness import Receiver, etcds  # noqa: E402
 from harness.certificates import NEW_KEY, Authority  # noqa: E402
-from harness.hosts import versions  # noqa: E402
 from harness.hosts.host import Host  # noqa: E402
 from harness.hosts.network import PREFIX, Network  # noqa: E402
 from harness.processes import run_checked  # noqa: E402
@@ -131,7 +130,7 @@ class Member(Host):
 class Stage:
     def __init__(self, folder, program):
         # The examples name the version of etcd, so they always run on the same one.
-        self.etcd = versions.installed()["3.5"]
+        self.etcd = etcds.by_minor()["3.5"]
         self.folder, self.program, self.network = folder, program, Network(folder)
         self.scheme, self.members, self._access = "http", {}, []
         self.slack = Receiver(lambda _: (200, b"ok"), (self.network.address, 80))

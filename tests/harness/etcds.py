@@ -6,8 +6,9 @@ import re
 import signal
 import time
 from datetime import datetime
+from functools import cache
 from pathlib import Path
-from typing import Dict, List, Optional, Sequence
+from typing import Dict, List, Optional, Sequence, Union
 
 from .api import Http
 from .ports import free_port
@@ -17,7 +18,8 @@ from .waiting import wait_for
 
 
 class Version:
-    def __init__(self, folder: str):
+    def __init__(self, folder: Union[str, Path]):
+        self.folder = Path(folder).resolve()
         self.etcd = os.path.join(folder, "etcd")
         self.etcdctl = os.path.join(folder, "etcdctl")
         said = run([self.etcd, "--version"]).out
@@ -26,6 +28,14 @@ class Version:
     @property
     def minor(self) -> str:
         return ".".join(self.name.split(".")[:2])
+
+    @property
+    def programs(self) -> List[Path]:
+        return [self.folder / name for name in ("etcd", "etcdctl", "etcdutl") if (self.folder / name).exists()]
+
+    @property
+    def restorer(self) -> Path:
+        return self.folder / ("etcdctl" if self.minor == "3.4" else "etcdutl")
 
 
 def further_folders() -> List[str]:
@@ -42,16 +52,27 @@ def further_folders() -> List[str]:
     return folders
 
 
-def installed() -> List[Version]:
+@cache
+def by_minor() -> Dict[str, Version]:
     """One etcd of each minor version, oldest first: from $ETCDMON_ETCD_DIR, the system, and scripts/fetch/get-etcd-3.5.sh."""
     found: Dict[str, Version] = {}
     for folder in [*further_folders(), "/usr/bin", str(ROOT / ".deps/etcd-3.5/usr/bin"), "/opt/etcd-3.5/usr/bin"]:
         if os.access(os.path.join(folder, "etcd"), os.X_OK):
             version = Version(folder)
             found.setdefault(version.minor, version)
-    if not found:
+    return dict(sorted(found.items()))
+
+
+def installed() -> List[Version]:
+    if not by_minor():
         raise Missing("no etcd is installed")
-    return [found[minor] for minor in sorted(found)]
+    return list(by_minor().values())
+
+
+def before(minor: str) -> Optional[Version]:
+    """The version from which etcd upgrades to this one, if it is installed."""
+    major, number = minor.split(".")
+    return by_minor().get(f"{major}.{int(number) - 1}")
 
 
 def versions() -> List[Version]:

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import deployments
 import stories
-from harness.hosts import versions
+from harness import etcds
 from harness.hosts.deployment import Deployment
 from scoring import sequence
 
@@ -58,11 +58,11 @@ class Cell:
 
     @property
     def etcd(self):
-        return versions.installed()[self.version]
+        return etcds.by_minor()[self.version]
 
     @property
     def first_etcd(self):
-        return versions.before(self.version) if self.story.upgrades else self.etcd
+        return etcds.before(self.version) if self.story.upgrades else self.etcd
 
     @property
     def variant(self):

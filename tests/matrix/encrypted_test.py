@@ -10,12 +10,12 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
-from deployments.kubeadm import Kubeadm  # noqa: E402
-from harness.hosts import versions  # noqa: E402
+from harness import ROOT  # noqa: E402
 from harness.hosts.kubernetes.control_plane import PKI  # noqa: E402
+from harness.hosts.kubernetes.image_store import ImageStore  # noqa: E402
 from harness.processes import run_checked  # noqa: E402
 from harness.waiting import require  # noqa: E402
-from undelete_test import CELL, CTL, IN_NAMESPACES, OF_CLUSTER, OF_SHOP, ShopCase, start_kubernetes  # noqa: E402
+from undelete_test import CTL, ETCD, IN_NAMESPACES, OF_CLUSTER, OF_SHOP, ShopCase, start_kubernetes  # noqa: E402
 
 
 CONFIG = {"clusters": [{"name": "prod", "endpoints": ["https://127.0.0.1:2379"], "tls": {
@@ -54,8 +54,8 @@ class Encrypted(ShopCase):
 if __name__ == "__main__":
     if IN_NAMESPACES in os.environ:
         unittest.main(argv=sys.argv[:1], warnings="ignore")
-    Kubeadm.prepare([CELL])
-    with tempfile.TemporaryDirectory(dir=versions.SOURCE / "build") as scratch:
+    ImageStore(ETCD).build()
+    with tempfile.TemporaryDirectory(dir=ROOT / "build") as scratch:
         environment = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
         sys.exit(subprocess.run(["setpriv", "--pdeathsig=KILL", "unshare", "--net", "--mount", "--pid", "--mount-proc", "--kill-child",
                                  sys.executable, "-B", *sys.argv], env=environment | {IN_NAMESPACES: "1", "TMPDIR": scratch}).returncode)

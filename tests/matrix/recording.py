@@ -3,9 +3,9 @@
 import gzip
 import re
 
-from harness.hosts.versions import SOURCE
+from harness import ROOT
 
-FOLDER = SOURCE / "tests/data/stories"
+FOLDER = ROOT / "tests/data/stories"
 # Further digits are noise, which cannot be compressed.
 NANOSECONDS, DIGITS = 100_000, 6
 # Smaller numbers may be booleans or enumerators.

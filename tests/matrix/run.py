@@ -31,7 +31,8 @@ import recording  # noqa: E402
 import schedule  # noqa: E402
 import transcript  # noqa: E402
 from cells import Cell, all_deployments, all_stories  # noqa: E402
-from harness.hosts import crashes, versions  # noqa: E402
+from harness import ROOT, etcds  # noqa: E402
+from harness.hosts import crashes  # noqa: E402
 from oracle import Violation, judge  # noqa: E402
 from oracle.record import Record  # noqa: E402
 from schedule import CRASHED, FAILED, KNOWN, NOT_JUDGED, OK, RESULTS  # noqa: E402
@@ -48,7 +49,7 @@ def parse_arguments():
     add("patterns", nargs="*", metavar="DEPLOYMENT/STORY", help="cells to play, with wildcards (default: all)")
     add("--gate", action="store_true", help="the cells of .ci/run")
     add("--part", metavar="K/N", default="1/1", help="only the K-th of N parts")
-    add("--etcd", choices=list(versions.installed()), default=max(versions.installed(), default=None),
+    add("--etcd", choices=list(etcds.by_minor()), default=max(etcds.by_minor(), default=None),
         help="further versions come from the subfolders of $ETCDMON_ETCD_DIR (default: the newest)")
     add("--members", type=int, choices=(3, 5), default=3)
     add("--pair", action="store_true", help="a monitor and its standby, on PostgreSQL")
@@ -62,8 +63,8 @@ def parse_arguments():
     add("--record", action="store_true", help="replace the recordings in tests/data/stories with those of the cells that pass")
     add("--list", action="store_true", help="print the cells, and why some are left out")
     add("--jobs", type=int, default=5 * os.cpu_count(), help="the most ordinary cells at a time (default: 5 for each core)")
-    add("--program", type=Path, default=versions.SOURCE / "build/release/bin/etcd-monitor")
-    add("--output", type=Path, default=versions.SOURCE / "build/matrix", help="folder for records, transcripts and logs")
+    add("--program", type=Path, default=ROOT / "build/release/bin/etcd-monitor")
+    add("--output", type=Path, default=ROOT / "build/matrix", help="folder for records, transcripts and logs")
     options = parser.parse_args()
     part, _, parts = options.part.partition("/")
     if not (part.isdigit() and parts.isdigit() and 1 <= int(part) <= int(parts)):

@@ -27,7 +27,7 @@ import recording  # noqa: E402
 import schedule  # noqa: E402
 import transcript  # noqa: E402
 from cells import Cell  # noqa: E402
-from harness.hosts import versions  # noqa: E402
+from harness import ROOT, etcds  # noqa: E402
 from run import Play, require_namespaces  # noqa: E402
 from scoring import answers, replayed, sequence  # noqa: E402
 from scoring.answers import RESULTS, RIGHT, VIEWS, WRONG, Answer, label  # noqa: E402
@@ -43,13 +43,13 @@ def parse_arguments():
     add("--seed", type=int, default=random.randrange(1_000_000), help="selects the faults, their members and the pauses (default: random)")
     add("--faults", type=int, choices=range(1, 101), default=22, metavar="N", help="default: 22")
     add("--parts", type=int, choices=range(1, 21), default=4, metavar="N", help="clusters that share the faults, side by side (default: 4)")
-    add("--etcd", choices=list(versions.installed()), default=max(versions.installed(), default=None), help="default: the newest")
+    add("--etcd", choices=list(etcds.by_minor()), default=max(etcds.by_minor(), default=None), help="default: the newest")
     add("--list", action="store_true", help="print the faults of each part")
     add("--resume", action="store_true", help="keep the records of an earlier run with this seed")
     add("--timeline", type=argparse.FileType(), metavar="FILE", help="classify the timeline of a replay instead")
     add("--wrong", type=int, default=0, metavar="N", help="how many answers of the timeline are wrong; any other number fails (default: 0)")
-    add("--program", type=Path, default=versions.SOURCE / "build/release/bin/etcd-monitor")
-    add("--output", type=Path, default=versions.SOURCE / "build/matrix", help="folder for records, transcripts, recordings and logs")
+    add("--program", type=Path, default=ROOT / "build/release/bin/etcd-monitor")
+    add("--output", type=Path, default=ROOT / "build/matrix", help="folder for records, transcripts, recordings and logs")
     options = parser.parse_args()
     if not (options.list or options.timeline):
         if not options.etcd:

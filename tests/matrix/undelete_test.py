@@ -15,9 +15,7 @@ from pathlib import Path
 import yaml
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
-from cells import Cell  # noqa: E402
-from deployments.kubeadm import Kubeadm  # noqa: E402
-from harness.hosts import versions  # noqa: E402
+from harness import ROOT, etcds  # noqa: E402
 from harness.hosts.kubernetes import control_plane, images  # noqa: E402
 from harness.hosts.kubernetes.control_plane import MANIFESTS, PKI  # noqa: E402
 from harness.hosts.kubernetes.image_store import ImageStore  # noqa: E402
@@ -27,7 +25,8 @@ from harness.processes import run_checked  # noqa: E402
 from harness.waiting import require  # noqa: E402
 
 # The story only selects the images: one version of etcd.
-CELL = Cell("kubeadm/follower-dies", max(versions.installed()), Path(sys.argv[1]).resolve())
+PROGRAM = Path(sys.argv[1]).resolve()
+ETCD = etcds.installed()[-1]
 IN_NAMESPACES = "UNDELETE_TEST_IN_NAMESPACES"
 CTL = (f"etcd-monitor ctl --endpoints=https://127.0.0.1:2379 --cacert={PKI}/etcd/ca.crt --cert={PKI}/etcd/healthcheck-client.crt "
        f"--key={PKI}/etcd/healthcheck-client.key")
@@ -93,17 +92,17 @@ def add_flag(node, component, flag):
 def start_kubernetes(folder, *api_server_flags, encrypted="secrets"):
     network = Network(folder)
     node = Node(network, "node", f"{PREFIX}.11")
-    node.file("/usr/local/bin/etcd-monitor").symlink_to(CELL.program)
-    node.file("/usr/local/bin/helm").symlink_to(versions.SOURCE / ".deps/kubernetes/bin/helm")
+    node.file("/usr/local/bin/etcd-monitor").symlink_to(PROGRAM)
+    node.file("/usr/local/bin/helm").symlink_to(ROOT / ".deps/kubernetes/bin/helm")
     node.write(f"{PKI}/encryption.json", json.dumps(ENCRYPTION).replace('"secrets"', json.dumps(encrypted)))
     node.file("/var/lib/disk").mkdir()
     control_plane.make_certificates([node])
-    control_plane.run_phases(node, "etcd local", "control-plane all", etcd={"imageTag": images.etcd_tag(CELL.etcd)})
+    control_plane.run_phases(node, "etcd local", "control-plane all", etcd={"imageTag": images.etcd_tag(ETCD)})
     add_flag(node, "kube-apiserver", f"--encryption-provider-config={PKI}/encryption.json")
     for flag in api_server_flags:
         add_flag(node, "kube-apiserver", flag)
     add_flag(node, "kube-controller-manager", "--controllers=*")
-    node.start_containerd(ImageStore(CELL))
+    node.start_containerd(ImageStore(ETCD))
     node.run("systemctl start kubelet")
     control_plane.finish([node])
     return node
@@ -201,8 +200,8 @@ class Undelete(ShopCase):
 if __name__ == "__main__":
     if IN_NAMESPACES in os.environ:
         unittest.main(argv=sys.argv[:1] + sys.argv[2:], warnings="ignore")
-    Kubeadm.prepare([CELL])
-    with tempfile.TemporaryDirectory(dir=versions.SOURCE / "build") as scratch:
+    ImageStore(ETCD).build()
+    with tempfile.TemporaryDirectory(dir=ROOT / "build") as scratch:
         environment = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
         sys.exit(subprocess.run(["setpriv", "--pdeathsig=KILL", "unshare", "--net", "--mount", "--pid", "--mount-proc", "--kill-child",
                                  sys.executable, "-B", *sys.argv], env=environment | {IN_NAMESPACES: "1", "TMPDIR": scratch}).returncode)

@@ -12,11 +12,11 @@ import unittest
 from pathlib import Path
 
 from deletions_test import CONFIG
-from deployments.kubeadm import Kubeadm
-from harness.hosts import versions
+from harness import ROOT
+from harness.hosts.kubernetes.image_store import ImageStore
 from harness.processes import run_checked
 from harness.waiting import require
-from undelete_test import CELL, CTL, IN_NAMESPACES, OF_CLUSTER, start_kubernetes
+from undelete_test import CTL, ETCD, IN_NAMESPACES, OF_CLUSTER, start_kubernetes
 
 # Each pass of the loop changes an annotation of a large object that Helm has created.
 CONTROLLER = """
@@ -64,8 +64,8 @@ class Writes(unittest.TestCase):
 if __name__ == "__main__":
     if IN_NAMESPACES in os.environ:
         unittest.main(argv=[sys.argv[0], *sys.argv[2:]], warnings="ignore")
-    Kubeadm.prepare([CELL])
-    with tempfile.TemporaryDirectory(dir=versions.SOURCE / "build") as scratch:
+    ImageStore(ETCD).build()
+    with tempfile.TemporaryDirectory(dir=ROOT / "build") as scratch:
         environment = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
         sys.exit(subprocess.run(["setpriv", "--pdeathsig=KILL", "unshare", "--net", "--mount", "--pid", "--mount-proc", "--kill-child",
                                  sys.executable, "-B", *sys.argv], env=environment | {IN_NAMESPACES: "1", "TMPDIR": scratch}).returncode)

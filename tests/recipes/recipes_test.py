@@ -24,10 +24,11 @@ sys.path.append(str(HERE.parent / "start"))
 import installations_test as installations  # noqa: E402
 from harness.hosts.host import Host  # noqa: E402
 from harness.hosts.kubernetes import PROGRAMS, images  # noqa: E402
+from harness.hosts.kubernetes.image_store import ImageStore  # noqa: E402
 from harness.hosts.network import PREFIX, Network  # noqa: E402
 from harness.processes import run_checked  # noqa: E402
 from harness.waiting import HarnessError, Repeating  # noqa: E402
-from installations_test import CELL, PROGRAM  # noqa: E402
+from installations_test import ETCD, PROGRAM  # noqa: E402
 
 SLACK = """
 import http.server
@@ -118,7 +119,7 @@ class Hosts(Recipe, unittest.TestCase):
         for host in self.hosts:
             self.addCleanup(os.kill, host.init, 9)
             self.addCleanup(host.move_to, None)
-            host.spawn(CELL.etcd.folder / "etcd", f"--name={host.name}", "--data-dir=/var/lib/etcd", f"--initial-cluster={cluster}",
+            host.spawn(ETCD.folder / "etcd", f"--name={host.name}", "--data-dir=/var/lib/etcd", f"--initial-cluster={cluster}",
                        f"--listen-peer-urls=http://{host.address}:2380", f"--initial-advertise-peer-urls=http://{host.address}:2380",
                        f"--listen-client-urls={scheme}://127.0.0.1:2379,{scheme}://{host.address}:2379",
                        f"--advertise-client-urls={scheme}://{host.address}:2379", *(flag.format(address=host.address) for flag in flags))
@@ -132,14 +133,14 @@ class Hosts(Recipe, unittest.TestCase):
 
     def offer_release(self):
         """curl returns an archive with the layout of etcd's releases."""
-        names = " ".join(program.name for program in CELL.etcd.programs)
-        self.machine.write("/usr/local/bin/curl", f"#!/bin/sh\ntar -cC {CELL.etcd.folder} --transform='s|^|etcd-release/|' {names} | gzip -1\n", 0o755)
+        names = " ".join(program.name for program in ETCD.programs)
+        self.machine.write("/usr/local/bin/curl", f"#!/bin/sh\ntar -cC {ETCD.folder} --transform='s|^|etcd-release/|' {names} | gzip -1\n", 0o755)
 
     def follow_recipe(self, found, has_programs=False, flags=""):
         download, configure, start = blocks("deploy-host.md")
         verify = "".join(re.findall(r"^\$ (.*\n)", blocks("deploy-host.md", "console")[0], re.MULTILINE))
         if has_programs:
-            self.machine.install(*CELL.etcd.programs)
+            self.machine.install(*ETCD.programs)
         else:
             self.offer_release()
             flags += " --backup-etcd-dir=/usr/local/lib/etcd"
@@ -297,7 +298,7 @@ class Kubernetes(Recipe, installations.OnKubernetes):
     def install_etcd(self):
         """With the names, URLs and timeouts of Milvus's release of Bitnami's chart."""
         url = "http://{}.milvus-etcd-headless.milvus.svc.cluster.local".format
-        container = {"name": "etcd", "image": f"{images.REGISTRY}/etcd:{images.etcd_tag(CELL.etcd)}",
+        container = {"name": "etcd", "image": f"{images.REGISTRY}/etcd:{images.etcd_tag(ETCD)}",
                      "env": [{"name": "POD", "valueFrom": {"fieldRef": {"fieldPath": "metadata.name"}}}],
                      "command": ["etcd", "--name=$(POD)", "--data-dir=/data", "--election-timeout=2500", "--heartbeat-interval=500", SMALL_QUOTA,
                                  "--listen-peer-urls=http://0.0.0.0:2380", "--listen-client-urls=http://0.0.0.0:2379",
@@ -312,7 +313,7 @@ class Kubernetes(Recipe, installations.OnKubernetes):
     def start_kubernetes(self):
         tag = yaml.safe_load((ROOT / "deploy/helm/etcd-monitor/Chart.yaml").read_text())["appVersion"]
         image = images.of_monitor(PROGRAM)
-        image.programs |= {program.name: program for program in CELL.etcd.programs}
+        image.programs |= {program.name: program for program in ETCD.programs}
         node = self.start_cluster(image)
         node.install(PROGRAMS / "helm")
         for name in ("etcd-monitor", "etcd-monitor-verify"):
@@ -352,5 +353,5 @@ if __name__ == "__main__":
         unittest.main(argv=[sys.argv[0], sys.argv[2]], warnings="ignore")
     chosen = sys.argv[2:] or ["Hosts", "Systemd", "Compose", "Kubernetes"]
     if "Kubernetes" in chosen:
-        installations.Kubeadm.prepare([CELL])
+        ImageStore(ETCD).build()
     sys.exit(max(map(installations.run_in_namespaces, chosen)))

@@ -17,8 +17,8 @@ from pathlib import Path
 from operator_steps import RESTORE_A_COPY
 from staging import DATA, KEYS, YAML, Stage, peer_list
 
+from harness import etcds
 from harness.certificates import DAY, Authority
-from harness.hosts import versions
 from harness.hosts.network import PREFIX
 from harness.processes import run_checked
 from harness.waiting import require
@@ -500,7 +500,7 @@ def damaged_database(stage):
 
 @case
 def flag_was_removed_by_an_upgrade(stage):
-    newer, stage.etcd = stage.etcd, versions.before(stage.etcd.minor)
+    newer, stage.etcd = stage.etcd, etcds.before(stage.etcd.minor)
     third = stage.serve()[2]
     third.stop()
     third.configure(arguments={"3.5": "--debug=false", "3.6": "--enable-v2=false", "3.7": "--experimental-initial-corrupt-check"}[newer.minor])
@@ -514,7 +514,7 @@ def downgrade(stage):
     only, = stage.serve(1)
     wait_for_log([only], "set initial cluster version")
     only.stop()
-    only.install(versions.before(stage.etcd.minor))
+    only.install(etcds.before(stage.etcd.minor))
     restart_with(only, "true")
     stage.expect("version-too-old", ["m1"], {f"Install etcd {stage.etcd.minor} on m1": lambda _: only.install(stage.etcd)})
 
@@ -586,7 +586,7 @@ def serves_from_the_bare_mount_point(stage):
 
 @case
 def cluster_has_only_v2_keys(stage):
-    stage.etcd = versions.installed()["3.5"]
+    stage.etcd = etcds.by_minor()["3.5"]
     first, _, third = stage.prepare()
     third.host.write("/etc/default/etcd", f"ETCD_DATA_DIR={DATA}\n")
     third.start()

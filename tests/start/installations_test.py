@@ -15,12 +15,8 @@ from pathlib import Path
 
 import yaml
 
-TESTS = Path(__file__).resolve().parents[1]
-sys.path += [str(TESTS), str(TESTS / "matrix")]
-
-from cells import Cell  # noqa: E402
-from deployments.kubeadm import Kubeadm  # noqa: E402
-from harness.hosts import versions  # noqa: E402
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from harness import ROOT, etcds  # noqa: E402
 from harness.hosts.booted import BootedHost  # noqa: E402
 from harness.hosts.kubernetes import control_plane, images  # noqa: E402
 from harness.hosts.kubernetes.control_plane import MANIFESTS, PKI  # noqa: E402
@@ -32,8 +28,7 @@ from harness.waiting import HarnessError, Repeating, require  # noqa: E402
 from operator_steps import Operator, change_arguments, change_variables  # noqa: E402
 
 PROGRAM = Path(sys.argv[1]).resolve()
-# The story only selects the images: one version of etcd.
-CELL = Cell("kubeadm/follower-dies", max(versions.installed()), PROGRAM)
+ETCD = etcds.installed()[-1]
 
 
 class Installation(Operator, unittest.TestCase):
@@ -207,9 +202,9 @@ class OnKubernetes(Installation):
         self.network = Network(folder)
         self.machine = node = Node(self.network, "node", f"{PREFIX}.11")
         node.file("/usr/local/bin/etcd-monitor").symlink_to(PROGRAM)
-        node.install(*(program for program in CELL.etcd.programs if program.name != "etcd"))
+        node.install(*(program for program in ETCD.programs if program.name != "etcd"))
         control_plane.make_certificates([node])
-        control_plane.run_phases(node, "etcd local", etcd={"imageTag": images.etcd_tag(CELL.etcd)})
+        control_plane.run_phases(node, "etcd local", etcd={"imageTag": images.etcd_tag(ETCD)})
         return node
 
     def start_cluster(self, *further_images):
@@ -223,7 +218,7 @@ class OnKubernetes(Installation):
         control_plane.run_phases(node, "control-plane all")
         file = node.file(f"{MANIFESTS}/kube-controller-manager.yaml")
         file.write_text(file.read_text().replace(control_plane.CONTROLLERS, "*"))
-        node.start_containerd(ImageStore(CELL))
+        node.start_containerd(ImageStore(ETCD))
         for image in further_images:
             node.import_image(image)
         self.type("systemctl start kubelet")
@@ -261,7 +256,7 @@ class KubeadmNode(OnKubernetes):
         configuration = json.loads(node.file("/var/lib/kubelet/config.yaml").read_text())
         configuration["authentication"]["webhook"] = {"enabled": False}
         node.write("/var/lib/kubelet/config.yaml", json.dumps(configuration | {"authorization": {"mode": "AlwaysAllow"}}))
-        node.start_containerd(ImageStore(CELL))
+        node.start_containerd(ImageStore(ETCD))
         self.type("systemctl start kubelet")
         self.put_key()
         # The restore of a kubeadm node accepts only the data of Kubernetes.
@@ -310,7 +305,7 @@ class StatefulSet(OnKubernetes):
 
     def manifests(self):
         url = "http://$(POD).etcd.db.svc"
-        container = {"name": "etcd", "image": f"{images.REGISTRY}/etcd:{images.etcd_tag(CELL.etcd)}",
+        container = {"name": "etcd", "image": f"{images.REGISTRY}/etcd:{images.etcd_tag(ETCD)}",
                      "env": [{"name": "POD", "valueFrom": {"fieldRef": {"fieldPath": "metadata.name"}}}, {"name": "ETCD_ROOT_PASSWORD", "value": "hunter2"}],
                      "volumeMounts": [{"name": "data", "mountPath": "/data"}],
                      "command": ["etcd", "--name=$(POD)", "--data-dir=/data", "--listen-peer-urls=http://0.0.0.0:2380", "--listen-client-urls=http://0.0.0.0:2379",
@@ -351,7 +346,7 @@ class StatefulSet(OnKubernetes):
 
 def run_in_namespaces(name):
     """Each class gets a network of its own."""
-    with tempfile.TemporaryDirectory(dir=versions.SOURCE / "build") as scratch:
+    with tempfile.TemporaryDirectory(dir=ROOT / "build") as scratch:
         environment = {key: value for key, value in os.environ.items() if not key.lower().endswith("_proxy")}
         return subprocess.run(["setpriv", "--pdeathsig=KILL", "unshare", "--net", "--mount", "--pid", "--mount-proc", "--kill-child",
                                sys.executable, "-B", sys.argv[0], PROGRAM, name], env=environment | {"TMPDIR": scratch}).returncode
@@ -362,5 +357,5 @@ if __name__ == "__main__":
         unittest.main(argv=[sys.argv[0], sys.argv[2]], warnings="ignore")
     chosen = sys.argv[2:] or ["Systemd", "Compose", "KubeadmNode", "StatefulSet"]
     if {"KubeadmNode", "StatefulSet"} & set(chosen):
-        Kubeadm.prepare([CELL])
+        ImageStore(ETCD).build()
     sys.exit(max(map(run_in_namespaces, chosen)))

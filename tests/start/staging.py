@@ -12,8 +12,8 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.path.append(str(HERE.parent))
 
+from harness import etcds  # noqa: E402
 from harness.certificates import NEW_KEY, Authority  # noqa: E402
-from harness.hosts import versions  # noqa: E402
 from harness.hosts.host import Host  # noqa: E402
 from harness.hosts.network import PREFIX, Network  # noqa: E402
 from harness.processes import run_checked  # noqa: E402
@@ -117,7 +117,7 @@ def peer_list(members):
 class Stage(Operator):
     def __init__(self, folder, program):
         self.folder, self.network, self.members, self.keys = folder, Network(folder), [], {}
-        self.etcd, self.scheme, self.authority = list(versions.installed().values())[-1], "http", None
+        self.etcd, self.scheme, self.authority = etcds.installed()[-1], "http", None
         self.tls_flags, self.login, self.etcdctl_login = [], "", []
         self.only_known, self.numbers = None, itertools.count(1)
         (folder / "bin").mkdir()

@@ -19,7 +19,6 @@ from harness.hosts.kubernetes.image_store import ImageStore
 from harness.hosts.kubernetes.node import POD_ADDRESS, Node
 from harness.hosts.monitor import CONFIG, Monitor
 from harness.hosts.network import PREFIX
-from harness.hosts.versions import SOURCE
 from harness.processes import run_checked
 from harness.waiting import Repeating, poll, require
 
@@ -178,9 +177,8 @@ class Kubeadm(Deployment):
 
     @classmethod
     def prepare(cls, cells):
-        run_checked(SOURCE / "scripts/fetch/get-kubernetes.sh", timeout=1800)
-        for store in {store.folder: store for store in map(ImageStore, cells)}.values():
-            store.build()
+        for versions in {(cell.first_etcd, cell.etcd) for cell in cells}:
+            ImageStore(*versions).build()
 
     def connect_pods(self):
         """What a network plugin and CoreDNS do. The chart's Service is headless, and also lists pods that are not ready."""
@@ -193,9 +191,10 @@ class Kubeadm(Deployment):
 
     def start(self):
         self.connect_pods()
+        store = ImageStore(self.cell.first_etcd, self.cell.etcd)
         for member in self.members:
-            member.host.start_containerd(ImageStore(self.cell), member.disk)
-        self.monitor.host.start_containerd(ImageStore(self.cell))
+            member.host.start_containerd(store, member.disk)
+        self.monitor.host.start_containerd(store)
         for member in self.members:
             member.start_kubelet()
         self.wait_for_members()

@@ -7,8 +7,8 @@ import signal
 import time
 from typing import NamedTuple
 
+from harness import ROOT
 from harness.hosts.clients import Client
-from harness.hosts.versions import SOURCE
 from harness.waiting import HarnessError
 from stories import story
 from stories.operations import replace
@@ -89,7 +89,7 @@ def roll_back(stage, backup, *source):
 
 def fetch_from_pod(stage):
     """With the command of the documentation for an API server that is down. Returns the path of the file."""
-    command = re.search(r"^nsenter .* >(\S+)", (SOURCE / "docs/guide/recovery.md").read_text(), re.MULTILINE)
+    command = re.search(r"^nsenter .* >(\S+)", (ROOT / "docs/guide/recovery.md").read_text(), re.MULTILINE)
     stage.operator.type(None, command[0])
     return f"./{command[1]}"
 

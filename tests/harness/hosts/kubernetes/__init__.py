@@ -1,7 +1,7 @@
 """A real Kubernetes in the namespaces of a cell: kubeadm, kubelet, containerd and Helm."""
 
-from ..versions import SOURCE
+from ...processes import ROOT
 
 # scripts/fetch/get-kubernetes.sh fills these folders.
-PROGRAMS = SOURCE / ".deps/kubernetes/bin"
-RUNTIME = SOURCE / ".deps/container-runtime"
+PROGRAMS = ROOT / ".deps/kubernetes/bin"
+RUNTIME = ROOT / ".deps/container-runtime"

@@ -3,10 +3,10 @@
 import base64
 import json
 
-from ..versions import SOURCE
+from ...processes import ROOT
 from .images import REGISTRY
 
-CHART = SOURCE / "deploy/helm/etcd-monitor"
+CHART = ROOT / "deploy/helm/etcd-monitor"
 RELEASE, NAMESPACE = "etcd-monitor", "monitoring"
 # Paths in the pod.
 STATE, CERTIFICATES = "/var/lib/etcd-monitor", "/run/etcd-monitor/etcd"

@@ -6,8 +6,7 @@ import tempfile
 from pathlib import Path
 
 from . import RUNTIME, images
-from ...processes import run_checked
-from ..versions import SOURCE
+from ...processes import ROOT, run_checked
 
 SNAPSHOTS = "io.containerd.snapshotter.v1.overlayfs"
 CONTENT = "io.containerd.content.v1.content"
@@ -24,12 +23,13 @@ IMPORT = """
 
 
 class ImageStore:
-    def __init__(self, cell):
-        self._versions = sorted({cell.first_etcd, cell.etcd}, key=lambda etcd: etcd.minor)
-        self.folder = SOURCE / "build/matrix-images" / "-".join(("etcd", *(etcd.minor for etcd in self._versions)))
+    def __init__(self, *versions):
+        self._versions = sorted(set(versions), key=lambda etcd: etcd.minor)
+        self.folder = ROOT / "build/matrix-images" / "-".join(("etcd", *(etcd.minor for etcd in self._versions)))
 
     def build(self):
-        """Does nothing if the images are unchanged."""
+        """Also downloads Kubernetes, so it runs outside the namespaces. Does nothing if the images are unchanged."""
+        run_checked(ROOT / "scripts/fetch/get-kubernetes.sh", timeout=1800)
         wanted = list(images.of_control_plane(self._versions))
         digests, record = "".join(f"{image.digest()} {image.name}\n" for image in wanted), self.folder / "digests"
         self.folder.parent.mkdir(parents=True, exist_ok=True)
