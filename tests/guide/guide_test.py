@@ -5,11 +5,8 @@ With ETCDMON_UPDATE_GUIDE=1, it rewrites the blocks that differ. To add an examp
 It needs root. The scenario `limits` only reads the pages."""
 
 import json
-import os
 import re
-import subprocess
 import sys
-import tempfile
 import time
 from pathlib import Path
 
@@ -21,7 +18,7 @@ from stage import CONFIG, SLACK_URL, Stage, Terminal
 from harness import etcds
 from harness.certificates import Authority
 from harness.hosts.monitor import start_postgres
-from harness.processes import run_checked
+from harness.namespaces import is_isolated, memory_folder, run_isolated
 from harness.waiting import Repeating
 
 MAX_PAGES, MAX_WORDS = 23, 20_000
@@ -362,10 +359,8 @@ def check_limits():
 
 
 def play(program, name):
-    folder = Path(tempfile.mkdtemp())
-    run_checked("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
     function, paths = SCENARIOS[name]
-    stage = Stage(folder, program)
+    stage = Stage(memory_folder(), program)
     reader = Reader(stage.terminal, paths)
     function(stage, reader)
     reader.finish()
@@ -374,10 +369,7 @@ def play(program, name):
 if __name__ == "__main__":
     if sys.argv[2] == "limits":
         check_limits()
-    elif os.getpid() == 1:
+    elif is_isolated():
         play(Path(sys.argv[1]).resolve(), sys.argv[2])
     else:
-        with tempfile.TemporaryDirectory() as scratch:
-            os.chmod(scratch, 0o755)
-            sys.exit(subprocess.call(["setpriv", "--pdeathsig=KILL", "unshare", "--net", "--mount", "--pid", "--mount-proc", "--kill-child",
-                                      sys.executable, "-B", *sys.argv], env=os.environ | {"TMPDIR": scratch}))
+        sys.exit(run_isolated(*sys.argv[1:]).returncode)

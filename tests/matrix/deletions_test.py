@@ -6,9 +6,7 @@ import json
 import os
 import re
 import signal
-import subprocess
 import sys
-import tempfile
 import time
 import unittest
 from pathlib import Path
@@ -18,9 +16,9 @@ from harness import ROOT  # noqa: E402
 from harness.hosts.kubernetes import images  # noqa: E402
 from harness.hosts.kubernetes.control_plane import PKI  # noqa: E402
 from harness.hosts.kubernetes.image_store import ImageStore  # noqa: E402
-from harness.processes import run_checked  # noqa: E402
+from harness.namespaces import is_isolated, memory_folder, run_isolated  # noqa: E402
 from harness.waiting import require  # noqa: E402
-from undelete_test import CTL, ETCD, IN_NAMESPACES, OF_CLUSTER, start_kubernetes  # noqa: E402
+from undelete_test import CTL, ETCD, OF_CLUSTER, start_kubernetes  # noqa: E402
 
 MINUTES = 20
 CONFIG = {
@@ -49,8 +47,7 @@ def churn(minute):
 class Deletions(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        folder = Path(tempfile.mkdtemp())
-        run_checked("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
+        folder = memory_folder()
         cls.node = start_kubernetes(folder, "--event-ttl=7m")
         cls.node.write("/etc/etcd-monitor/config.yaml", json.dumps(CONFIG))
         cls.start_monitor()
@@ -126,10 +123,7 @@ class Deletions(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    if IN_NAMESPACES in os.environ:
+    if is_isolated():
         unittest.main(argv=[sys.argv[0], *sys.argv[2:]], warnings="ignore")
     ImageStore(ETCD).build()
-    with tempfile.TemporaryDirectory(dir=ROOT / "build") as scratch:
-        environment = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
-        sys.exit(subprocess.run(["setpriv", "--pdeathsig=KILL", "unshare", "--net", "--mount", "--pid", "--mount-proc", "--kill-child",
-                                 sys.executable, "-B", *sys.argv], env=environment | {IN_NAMESPACES: "1", "TMPDIR": scratch}).returncode)
+    sys.exit(run_isolated(*sys.argv[1:], scratch_in=ROOT / "build").returncode)

@@ -2,10 +2,7 @@
 """encrypted_test.py ETCD_MONITOR: a deleted namespace returns on a real Kubernetes whose API server encrypts every resource. Needs root."""
 
 import json
-import os
-import subprocess
 import sys
-import tempfile
 import unittest
 from pathlib import Path
 
@@ -13,9 +10,9 @@ sys.path.append(str(Path(__file__).resolve().parents[1]))
 from harness import ROOT  # noqa: E402
 from harness.hosts.kubernetes.control_plane import PKI  # noqa: E402
 from harness.hosts.kubernetes.image_store import ImageStore  # noqa: E402
-from harness.processes import run_checked  # noqa: E402
+from harness.namespaces import is_isolated, memory_folder, run_isolated  # noqa: E402
 from harness.waiting import require  # noqa: E402
-from undelete_test import CTL, ETCD, IN_NAMESPACES, OF_CLUSTER, OF_SHOP, ShopCase, start_kubernetes  # noqa: E402
+from undelete_test import CTL, ETCD, OF_CLUSTER, OF_SHOP, ShopCase, start_kubernetes  # noqa: E402
 
 
 CONFIG = {"clusters": [{"name": "prod", "endpoints": ["https://127.0.0.1:2379"], "tls": {
@@ -29,8 +26,7 @@ class Encrypted(ShopCase):
         return next((each["next"]["command"] for each in alerts if each["rule"] == "NamespaceDeleted"), None)
 
     def test_the_command_in_the_alert_brings_it_back(self):
-        folder = Path(tempfile.mkdtemp())
-        run_checked("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
+        folder = memory_folder()
         node = self.node = start_kubernetes(folder, encrypted="*.*")
         node.write("/etc/monitor.yaml", json.dumps(CONFIG))
         node.spawn("etcd-monitor", "--config=/etc/monitor.yaml")
@@ -52,10 +48,7 @@ class Encrypted(ShopCase):
 
 
 if __name__ == "__main__":
-    if IN_NAMESPACES in os.environ:
+    if is_isolated():
         unittest.main(argv=sys.argv[:1], warnings="ignore")
     ImageStore(ETCD).build()
-    with tempfile.TemporaryDirectory(dir=ROOT / "build") as scratch:
-        environment = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
-        sys.exit(subprocess.run(["setpriv", "--pdeathsig=KILL", "unshare", "--net", "--mount", "--pid", "--mount-proc", "--kill-child",
-                                 sys.executable, "-B", *sys.argv], env=environment | {IN_NAMESPACES: "1", "TMPDIR": scratch}).returncode)
+    sys.exit(run_isolated(*sys.argv[1:], scratch_in=ROOT / "build").returncode)

@@ -33,6 +33,7 @@ import transcript  # noqa: E402
 from cells import Cell, all_deployments, all_stories  # noqa: E402
 from harness import ROOT, etcds  # noqa: E402
 from harness.hosts import crashes  # noqa: E402
+from harness.namespaces import UNSHARE  # noqa: E402
 from oracle import Violation, judge  # noqa: E402
 from oracle.record import Record  # noqa: E402
 from schedule import CRASHED, FAILED, KNOWN, NOT_JUDGED, OK, RESULTS  # noqa: E402
@@ -108,8 +109,7 @@ class Play:
         self._deadline = time.monotonic() + CELL_TIMEOUT
         with self.path.with_suffix(".log").open("w") as log:
             self._process = subprocess.Popen(
-                ["setpriv", "--pdeathsig=KILL", "unshare", "--net", "--mount", "--pid", "--mount-proc", "--kill-child",
-                 sys.executable, Path(__file__).with_name("play.py"), json.dumps(asdict(self.cell), default=str), self.path],
+                [*UNSHARE, sys.executable, Path(__file__).with_name("play.py"), json.dumps(asdict(self.cell), default=str), self.path],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True,
                 env={name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")})
 

@@ -5,9 +5,7 @@ Needs root."""
 import base64
 import json
 import os
-import subprocess
 import sys
-import tempfile
 import time
 import unittest
 from pathlib import Path
@@ -21,13 +19,12 @@ from harness.hosts.kubernetes.control_plane import MANIFESTS, PKI  # noqa: E402
 from harness.hosts.kubernetes.image_store import ImageStore  # noqa: E402
 from harness.hosts.kubernetes.node import Node  # noqa: E402
 from harness.hosts.network import PREFIX, Network  # noqa: E402
-from harness.processes import run_checked  # noqa: E402
+from harness.namespaces import is_isolated, memory_folder, run_isolated  # noqa: E402
 from harness.waiting import require  # noqa: E402
 
 # The story only selects the images: one version of etcd.
 PROGRAM = Path(sys.argv[1]).resolve()
 ETCD = etcds.installed()[-1]
-IN_NAMESPACES = "UNDELETE_TEST_IN_NAMESPACES"
 CTL = (f"etcd-monitor ctl --endpoints=https://127.0.0.1:2379 --cacert={PKI}/etcd/ca.crt --cert={PKI}/etcd/healthcheck-client.crt "
        f"--key={PKI}/etcd/healthcheck-client.key")
 ENCRYPTION = {"apiVersion": "apiserver.config.k8s.io/v1", "kind": "EncryptionConfiguration", "resources": [
@@ -125,8 +122,7 @@ class ShopCase(unittest.TestCase):
 class Undelete(ShopCase):
     @classmethod
     def setUpClass(cls):
-        folder = Path(tempfile.mkdtemp())
-        run_checked("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
+        folder = memory_folder()
         cls.node = start_kubernetes(folder)
         cls.node.run("kubectl apply -f -; kubectl wait --for=condition=Established crd/widgets.example.com --timeout=100s", stdin=OF_CLUSTER)
 
@@ -198,10 +194,7 @@ class Undelete(ShopCase):
 
 
 if __name__ == "__main__":
-    if IN_NAMESPACES in os.environ:
+    if is_isolated():
         unittest.main(argv=sys.argv[:1] + sys.argv[2:], warnings="ignore")
     ImageStore(ETCD).build()
-    with tempfile.TemporaryDirectory(dir=ROOT / "build") as scratch:
-        environment = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
-        sys.exit(subprocess.run(["setpriv", "--pdeathsig=KILL", "unshare", "--net", "--mount", "--pid", "--mount-proc", "--kill-child",
-                                 sys.executable, "-B", *sys.argv], env=environment | {IN_NAMESPACES: "1", "TMPDIR": scratch}).returncode)
+    sys.exit(run_isolated(*sys.argv[1:], scratch_in=ROOT / "build").returncode)

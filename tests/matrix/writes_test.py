@@ -3,20 +3,16 @@
 writer. Needs root."""
 
 import json
-import os
-import subprocess
 import sys
-import tempfile
 import time
 import unittest
-from pathlib import Path
 
 from deletions_test import CONFIG
 from harness import ROOT
 from harness.hosts.kubernetes.image_store import ImageStore
-from harness.processes import run_checked
+from harness.namespaces import is_isolated, memory_folder, run_isolated
 from harness.waiting import require
-from undelete_test import CTL, ETCD, IN_NAMESPACES, OF_CLUSTER, start_kubernetes
+from undelete_test import CTL, ETCD, OF_CLUSTER, start_kubernetes
 
 # Each pass of the loop changes an annotation of a large object that Helm has created.
 CONTROLLER = """
@@ -35,8 +31,7 @@ NAMED = r"widgets\.example\.com in the namespace shop, probably (from|written by
 
 class Writes(unittest.TestCase):
     def test_a_loop_is_named_after_a_compaction(self):
-        folder = Path(tempfile.mkdtemp())
-        run_checked("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
+        folder = memory_folder()
         node = start_kubernetes(folder)
         node.run("kubectl apply -f -; kubectl wait --for=condition=Established crd/widgets.example.com --timeout=100s", stdin=OF_CLUSTER)
         node.run("kubectl -n shop create --field-manager=helm -f -", stdin=json.dumps(
@@ -62,10 +57,7 @@ class Writes(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    if IN_NAMESPACES in os.environ:
+    if is_isolated():
         unittest.main(argv=[sys.argv[0], *sys.argv[2:]], warnings="ignore")
     ImageStore(ETCD).build()
-    with tempfile.TemporaryDirectory(dir=ROOT / "build") as scratch:
-        environment = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
-        sys.exit(subprocess.run(["setpriv", "--pdeathsig=KILL", "unshare", "--net", "--mount", "--pid", "--mount-proc", "--kill-child",
-                                 sys.executable, "-B", *sys.argv], env=environment | {IN_NAMESPACES: "1", "TMPDIR": scratch}).returncode)
+    sys.exit(run_isolated(*sys.argv[1:], scratch_in=ROOT / "build").returncode)

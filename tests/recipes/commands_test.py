@@ -5,7 +5,6 @@ The monitor is installed as docs/guide/deploy-host.md says, and etcd has TLS and
 """
 
 import json
-import os
 import re
 import shlex
 import sys
@@ -13,6 +12,8 @@ import unittest
 
 import recipes_test as recipes
 from recipes_test import PROGRAM, ROOT, installations
+
+from harness.namespaces import is_isolated
 
 CONFIG = "--config=/etc/etcd-monitor/config.yaml"
 ADDRESSES_CLUSTER = r"etcd-monitor (?:backup|bench|check|ctl|member)\b.* --(?:config|cluster|cluster-name)=|^curl .*(?:\$MEMBER_URL|https://[\d.]+:2379)"
@@ -103,6 +104,6 @@ class Commands(recipes.Hosts):
 
 
 if __name__ == "__main__":
-    if os.getpid() == 1:
+    if is_isolated():
         unittest.main(argv=[sys.argv[0], sys.argv[2]], warnings="ignore")
     sys.exit(installations.run_in_namespaces("Commands"))

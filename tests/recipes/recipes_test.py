@@ -10,7 +10,6 @@ import os
 import re
 import shlex
 import sys
-import tempfile
 import unittest
 from contextlib import suppress
 from pathlib import Path
@@ -26,6 +25,7 @@ from harness.hosts.host import Host  # noqa: E402
 from harness.hosts.kubernetes import PROGRAMS, images  # noqa: E402
 from harness.hosts.kubernetes.image_store import ImageStore  # noqa: E402
 from harness.hosts.network import PREFIX, Network  # noqa: E402
+from harness.namespaces import is_isolated, memory_folder  # noqa: E402
 from harness.processes import run_checked  # noqa: E402
 from harness.waiting import HarnessError, Repeating  # noqa: E402
 from installations_test import ETCD, PROGRAM  # noqa: E402
@@ -98,8 +98,7 @@ class Hosts(Recipe, unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        folder = Path(tempfile.mkdtemp())
-        run_checked("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
+        folder = memory_folder()
         cls.network = Network(folder)
         names = ",".join(f"IP:{address}" for address in ["127.0.0.1", *cls.ADDRESSES])
         request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 365"
@@ -349,7 +348,7 @@ class Kubernetes(Recipe, installations.OnKubernetes):
 
 
 if __name__ == "__main__":
-    if os.getpid() == 1:
+    if is_isolated():
         unittest.main(argv=[sys.argv[0], sys.argv[2]], warnings="ignore")
     chosen = sys.argv[2:] or ["Hosts", "Systemd", "Compose", "Kubernetes"]
     if "Kubernetes" in chosen:

@@ -5,11 +5,9 @@ Each case runs in namespaces of its own, two at a time. It uses the newest etcd,
 """
 
 import json
-import os
 import signal
 import subprocess
 import sys
-import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -20,6 +18,7 @@ from staging import DATA, KEYS, YAML, Stage, peer_list
 from harness import etcds
 from harness.certificates import DAY, Authority
 from harness.hosts.network import PREFIX
+from harness.namespaces import is_isolated, memory_folder, run_isolated
 from harness.processes import run_checked
 from harness.waiting import require
 
@@ -795,9 +794,7 @@ def config_init_and_check_count_the_members(stage):
 
 
 def play(name, program):
-    folder = Path(tempfile.mkdtemp())
-    run_checked("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
-    stage = Stage(folder, program)
+    stage = Stage(memory_folder(), program)
     stage.name = name
     try:
         CASES[name](stage)
@@ -808,18 +805,14 @@ def play(name, program):
 
 
 def play_in_namespaces(name):
-    environment = {key: value for key, value in os.environ.items() if not key.lower().endswith("_proxy") and not key.startswith("ETCD_")}
     began = time.monotonic()
-    with tempfile.TemporaryDirectory() as scratch:
-        os.chmod(scratch, 0o755)
-        done = subprocess.run(["setpriv", "--pdeathsig=KILL", "unshare", "--net", "--mount", "--pid", "--mount-proc", "--kill-child", sys.executable, "-B",
-                               __file__, sys.argv[1], name], env=environment | {"TMPDIR": scratch}, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    done = run_isolated(sys.argv[1], name, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
     print(f"==== {name}: {'FAILED' if done.returncode else 'ok'} in {time.monotonic() - began:.0f} s\n{done.stdout}", flush=True)
     return done.returncode == 0
 
 
 if __name__ == "__main__":
-    if os.getpid() == 1:
+    if is_isolated():
         play(sys.argv[2], Path(sys.argv[1]).resolve())
     else:
         with ThreadPoolExecutor(2) as pool:

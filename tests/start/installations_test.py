@@ -6,9 +6,7 @@ It needs root, and the programs of scripts/get-hosts.sh and scripts/fetch/get-ku
 
 import json
 import os
-import subprocess
 import sys
-import tempfile
 import unittest
 from contextlib import suppress
 from pathlib import Path
@@ -23,6 +21,7 @@ from harness.hosts.kubernetes.control_plane import MANIFESTS, PKI  # noqa: E402
 from harness.hosts.kubernetes.image_store import ImageStore  # noqa: E402
 from harness.hosts.kubernetes.node import NETWORKS, POD_NETWORK, Node  # noqa: E402
 from harness.hosts.network import PREFIX, Network  # noqa: E402
+from harness.namespaces import is_isolated, memory_folder, run_isolated  # noqa: E402
 from harness.processes import run_checked  # noqa: E402
 from harness.waiting import HarnessError, Repeating, require  # noqa: E402
 from operator_steps import Operator, change_arguments, change_variables  # noqa: E402
@@ -197,8 +196,7 @@ class Compose(Installation):
 
 class OnKubernetes(Installation):
     def start_node(self):
-        folder = Path(tempfile.mkdtemp())
-        run_checked("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
+        folder = memory_folder()
         self.network = Network(folder)
         self.machine = node = Node(self.network, "node", f"{PREFIX}.11")
         node.file("/usr/local/bin/etcd-monitor").symlink_to(PROGRAM)
@@ -346,14 +344,11 @@ class StatefulSet(OnKubernetes):
 
 def run_in_namespaces(name):
     """Each class gets a network of its own."""
-    with tempfile.TemporaryDirectory(dir=ROOT / "build") as scratch:
-        environment = {key: value for key, value in os.environ.items() if not key.lower().endswith("_proxy")}
-        return subprocess.run(["setpriv", "--pdeathsig=KILL", "unshare", "--net", "--mount", "--pid", "--mount-proc", "--kill-child",
-                               sys.executable, "-B", sys.argv[0], PROGRAM, name], env=environment | {"TMPDIR": scratch}).returncode
+    return run_isolated(PROGRAM, name, scratch_in=ROOT / "build").returncode
 
 
 if __name__ == "__main__":
-    if os.getpid() == 1:
+    if is_isolated():
         unittest.main(argv=[sys.argv[0], sys.argv[2]], warnings="ignore")
     chosen = sys.argv[2:] or ["Systemd", "Compose", "KubeadmNode", "StatefulSet"]
     if {"KubeadmNode", "StatefulSet"} & set(chosen):
