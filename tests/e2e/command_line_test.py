@@ -17,7 +17,7 @@ from typing import Dict, List, NamedTuple
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
 from harness import Http, Program, etcds, free_port, wait_for  # noqa: E402
-from harness.certificates import NEW_KEY, Authority, openssl  # noqa: E402
+from harness.certificates import Authority, self_signed  # noqa: E402
 
 MONITOR = sys.argv.pop(1)
 ISO_TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d"
@@ -435,8 +435,7 @@ class Case(unittest.TestCase):
         (folder := self.folder / "old").mkdir()
         authority = Authority.create(folder)
         authority.issue(folder / "server")
-        openssl("req", "-x509", *NEW_KEY, "-keyout", folder / "root.key", "-out", folder / "root.crt", "-subj", "/CN=root",
-                "-CA", authority.certificate, "-CAkey", authority.key, "-addext", "basicConstraints=CA:FALSE")
+        authority.issue(folder / "root", common_name="root")
         tls = {"server_cert": f"{folder}/server.crt", "server_key": f"{folder}/server.key"}
         flags = ["--client-cert-auth", f"--trusted-ca-file={authority.certificate}", "--bcrypt-cost=4"]
         with etcds.Cluster(version, folder, members=1, tls=tls, flags=flags) as cluster:
@@ -521,14 +520,11 @@ class Case(unittest.TestCase):
             self.assertLessEqual({"time", "level", "message"}, set(json.loads(line)))
 
     def test_login_remembers_the_monitor_its_authority_and_the_token(self):
-        subprocess.run(shlex.split("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=monitor "
-                                   "-addext subjectAltName=IP:127.0.0.1 -keyout key.pem -out ca.pem"),
-                       cwd=self.folder, check=True, capture_output=True)
-        config, port = self.write_config("secured", {
-            "auth": {"enabled": True}, "tls": {"cert_file": str(self.folder / "ca.pem"), "key_file": str(self.folder / "key.pem")}})
+        certificate, key = self_signed(self.folder / "monitor", "monitor")
+        config, port = self.write_config("secured", {"auth": {"enabled": True}, "tls": {"cert_file": str(certificate), "key_file": str(key)}})
         token = json.loads(self.output(f"token create laptop --role=viewer --config={config} -o json"))["token"]
         laptop = {"ETCD_MONITOR_CONFIG": ""}
-        login, saved = f"login https://127.0.0.1:{port}/ --cacert=ca.pem", self.folder / ".config/etcd-monitor/login.json"
+        login, saved = f"login https://127.0.0.1:{port}/ --cacert=monitor.crt", self.folder / ".config/etcd-monitor/login.json"
         with Program([MONITOR, f"--config={config}"], self.folder / "secured.log"):
             wait_for(lambda: self.run_line(f"health --ready --config={config}").returncode == 0, 60, "the monitor")
             self.assertIn("etcd-monitor login", self.error(f"status --config={config}"))

@@ -13,7 +13,7 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
 from harness import MonitorCase, Program, Receiver, free_port  # noqa: E402
-from harness.certificates import Authority, openssl  # noqa: E402
+from harness.certificates import Authority, self_signed  # noqa: E402
 from harness.postgres import Postgres  # noqa: E402
 from harness.s3_service import REGION, S3Service  # noqa: E402
 
@@ -47,9 +47,8 @@ class Doctor(MonitorCase):
 
     def api_certificate(self):
         """Its name is not that of the loopback address."""
-        openssl("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=monitor", "-keyout", self.folder / "api.key",
-                "-out", self.folder / "api.crt", "-addext", "subjectAltName=DNS:monitor.example.com")
-        return {"cert_file": str(self.folder / "api.crt"), "key_file": str(self.folder / "api.key")}
+        certificate, key = self_signed(self.folder / "api", "monitor", "DNS:monitor.example.com")
+        return {"cert_file": str(certificate), "key_file": str(key)}
 
     def test_a_set_up_and_its_changes(self):
         self.configure(alerts=self.alerts, backup=self.backup, api={"tls": self.api_certificate()})

@@ -20,7 +20,7 @@ import sys
 import tempfile
 import threading
 import time
-from datetime import datetime, timedelta, timezone
+from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any, Dict, List, Optional, Tuple
 
@@ -366,20 +366,9 @@ class ExpiredCertificate(Incident):
     def make_cluster(self) -> etcds.Cluster:
         files = certificates.make(self.folder)
         # Valid for 90 days that end a minute after the quiet time. The start of the cluster takes some seconds.
-        end = datetime.now(timezone.utc) + timedelta(seconds=self.quiet + 20)
-        begin = end - timedelta(days=90)
-        (self.folder / "index.txt").write_text("")
-        (self.folder / "serial").write_text("1000\n")
-        (self.folder / "ca.conf").write_text(
-            f"[ca]\ndefault_ca=d\n[d]\ndatabase={self.folder}/index.txt\nserial={self.folder}/serial\n"
-            f"new_certs_dir={self.folder}\ndefault_md=sha256\npolicy=p\ncopy_extensions=copy\n[p]\ncommonName=supplied\n")
-        done = run(["openssl", "ca", "-batch", "-config", str(self.folder / "ca.conf"), "-cert", files["ca"], "-keyfile",
-                    str(self.folder / "ca.key"), "-in", str(self.folder / "server.csr"), "-out", files["server_cert"],
-                    "-notext", "-extfile", str(self.folder / "server.ext"), "-startdate", begin.strftime("%Y%m%d%H%M%SZ"),
-                    "-enddate", end.strftime("%Y%m%d%H%M%SZ")])
-        if done.code != 0:
-            raise OSError(done.err)
-        self.end = end.timestamp()
+        seconds = int(self.quiet) + 20
+        self.end = time.time() + seconds
+        certificates.Authority(self.folder / "ca.crt", self.folder / "ca.key").sign_again(Path(files["server_cert"]), seconds, days=90)
         return etcds.Cluster(self.version, self.folder, members=3, tls=files, flags=self.flags)
 
     def fault(self) -> None:

@@ -243,8 +243,7 @@ class Secured(Terminal):
         self.assertEqual(rejected.splitlines()[1].strip(), "The password of etcd-monitor is wrong, or etcd has no such user.")
         self.assertNotIn("allowed", rejected)
         # Without a token, etcd takes the user from the certificate, and so allows every call.
-        self.type("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout root.key -out root.crt -subj /CN=root "
-                  "-CA ca.crt -CAkey ca.key -addext basicConstraints=CA:FALSE")
+        Authority(self.folder / "ca.crt", self.folder / "ca.key").issue(self.folder / "root", common_name="root")
         self.type(f"etcd-monitor config init --config=root.yaml {https} --cacert=ca.crt --cert=root.crt --key=root.key --user=etcd-monitor:wrong"
                   '  # "The password of etcd-monitor is wrong" "Wrote root.yaml"')
         backup = "backup now --backup-directory=backups"

@@ -18,7 +18,6 @@ from harness.certificates import Authority  # noqa: E402
 
 MONITOR = sys.argv.pop(1)
 ETCD = etcds.versions()[-1].etcd
-NEW_KEY = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes"
 
 
 def monitor(*arguments: str) -> subprocess.CompletedProcess:
@@ -55,10 +54,7 @@ class PeerPort(unittest.TestCase):
 
     def peer_certificate(self, names: str, usage: str) -> list[str]:
         """Returns etcd's flags for it."""
-        for command in (f"req -x509 {NEW_KEY} -keyout ca.key -out ca.crt -subj /CN=ca",
-                        f"req -x509 {NEW_KEY} -keyout peer.key -out peer.crt -subj /CN=peer -CA ca.crt -CAkey ca.key "
-                        f"-addext subjectAltName={names} -addext extendedKeyUsage={usage}"):
-            subprocess.run(["openssl", *command.split()], cwd=self.folder, check=True, capture_output=True)
+        Authority.create(self.folder).issue(self.folder / "peer", names, "peer", usage)
         return [f"--peer-cert-file={self.folder}/peer.crt", f"--peer-key-file={self.folder}/peer.key",
                 f"--peer-trusted-ca-file={self.folder}/ca.crt"]
 

@@ -20,6 +20,7 @@ if os.environ.get("IN_NAMESPACE") != "yes":
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
 from harness import MonitorCase, etcds, get_json, wait_for  # noqa: E402
+from harness.certificates import Authority  # noqa: E402
 from harness.s3_service import REGION, S3Service  # noqa: E402
 
 MONITOR = os.path.abspath(sys.argv.pop(1))
@@ -77,21 +78,6 @@ if [ -e $manifest ]; then etcd-service start; fi
     "k3s": """
 echo "$*" >>"$HOST/k3s.log"
 """}
-
-
-def openssl(folder: Path, *arguments: str) -> None:
-    subprocess.run(["openssl", *arguments], cwd=folder, check=True, capture_output=True)
-
-
-def make_certificates(folder: Path, addresses: List[str]) -> None:
-    folder.mkdir()
-    new_key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"]
-    openssl(folder, "req", "-x509", *new_key, "-keyout", "ca.key", "-out", "ca.pem", "-subj", "/CN=authority")
-    (folder / "names").write_text("subjectAltName=" + ",".join(f"IP:{each}" for each in addresses))
-    openssl(folder, "req", *new_key, "-keyout", "member.key", "-out", "member.csr", "-subj", "/CN=member")
-    openssl(folder, "x509", "-req", "-in", "member.csr", "-CA", "ca.pem", "-CAkey", "ca.key", "-CAcreateserial", "-out", "member.pem",
-            "-extfile", "names")
-    (folder / "member.key").chmod(0o644)  # also for the user of etcd
 
 
 class Host:
@@ -799,9 +785,10 @@ class SecuredCase(PlanCase):
 
     def start_secured(self, hosts: List[Host], backup: Optional[Dict[str, Any]] = None) -> Tuple[List[str], List[str]]:
         """Returns the files of the certificates, and the flags of etcd."""
-        tls = self.folder / "tls"
-        make_certificates(tls, [address for each in hosts for address in (each.client, each.peer)])
-        files = [f"{tls}/ca.pem", f"{tls}/member.pem", f"{tls}/member.key"]
+        authority = Authority.create(self.folder / "tls")
+        names = ",".join(f"IP:{address}" for each in hosts for address in (each.client, each.peer))
+        files = [str(file) for file in (authority.certificate, *authority.issue(self.folder / "tls/member", names, "member"))]
+        os.chmod(files[2], 0o644)  # also for the user of etcd
         self.login = [f"--cacert={files[0]}", f"--cert={files[1]}", f"--key={files[2]}"]
         flags = ["--client-cert-auth", "--peer-client-cert-auth", "--trusted-ca-file", files[0], "--cert-file", files[1], "--key-file",
                  files[2], "--peer-trusted-ca-file", files[0], "--peer-cert-file", files[1], "--peer-key-file", files[2]]

@@ -14,6 +14,7 @@ if os.environ.get("IN_NAMESPACE") != "yes":
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
 from harness import Program, etcds, wait_for  # noqa: E402
+from harness.certificates import self_signed  # noqa: E402
 
 MONITOR = sys.argv.pop(1)
 ETCD = Path(etcds.versions()[-1].etcd)
@@ -28,10 +29,9 @@ class WrongPort(unittest.TestCase):
         client, peer, metrics = (f"{scheme}://127.0.0.1:{port}" for port in (4001, 4002, 4003))
         served, trusted = [], []
         if scheme == "https":
-            subprocess.run("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key.pem -out cert.pem -subj /CN=etcd "
-                           "-addext subjectAltName=IP:127.0.0.1 -days 90".split(), cwd=folder, check=True, capture_output=True)
-            served = [f"--{use}{part}-file={folder}/{part}.pem" for use in ("", "peer-") for part in ("cert", "key")]
-            trusted = [f"--cacert={folder}/cert.pem"]
+            certificate, key = self_signed(folder / "etcd", "etcd")
+            served = [f"--{use}{part}-file={file}" for use in ("", "peer-") for part, file in (("cert", certificate), ("key", key))]
+            trusted = [f"--cacert={certificate}"]
         etcd = Program([str(ETCD), f"--data-dir={folder}/data", f"--listen-client-urls={client}", f"--advertise-client-urls={client}",
                         f"--listen-peer-urls={peer}", f"--initial-advertise-peer-urls={peer}", f"--initial-cluster=default={peer}",
                         f"--listen-metrics-urls={metrics}", *served], folder / "etcd.log")

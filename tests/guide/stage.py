@@ -20,10 +20,9 @@ TESTS = Path(__file__).resolve().parents[1]
 sys.path.append(str(TESTS))
 
 from harness import Receiver, etcds  # noqa: E402
-from harness.certificates import NEW_KEY, Authority  # noqa: E402
+from harness.certificates import Authority  # noqa: E402
 from harness.hosts.host import Host  # noqa: E402
 from harness.hosts.network import PREFIX, Network  # noqa: E402
-from harness.processes import run_checked  # noqa: E402
 from harness.waiting import HarnessError, require  # noqa: E402
 
 CONFIG = "/etc/etcd-monitor/config.yaml"
@@ -109,9 +108,7 @@ class Member(Host):
 
     def require_certificates(self, authority):
         self.write("/etc/etcd/ca.crt", authority.certificate.read_text())
-        stem = self.file("/etc/etcd/server")
-        run_checked("openssl", "req", "-x509", *NEW_KEY, "-keyout", f"{stem}.key", "-out", f"{stem}.crt", "-days", "365", "-subj", f"/O={self.name}",
-                    "-CA", authority.certificate, "-CAkey", authority.key, "-addext", f"subjectAltName=DNS:{self.name}", "-addext", "basicConstraints=CA:FALSE")
+        authority.issue(self.file("/etc/etcd/server"), f"DNS:{self.name}")
         self.run("chown etcd /etc/etcd/server.key")
         self.configure(cert_file="/etc/etcd/server.crt", key_file="/etc/etcd/server.key", trusted_ca_file="/etc/etcd/ca.crt", client_cert_auth="true")
 

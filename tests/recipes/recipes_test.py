@@ -21,12 +21,12 @@ ROOT = HERE.parents[1]
 sys.path.append(str(HERE.parent / "start"))
 
 import installations_test as installations  # noqa: E402
+from harness.certificates import Authority  # noqa: E402
 from harness.hosts.host import Host  # noqa: E402
 from harness.hosts.kubernetes import PROGRAMS, images  # noqa: E402
 from harness.hosts.kubernetes.image_store import ImageStore  # noqa: E402
 from harness.hosts.network import PREFIX, Network  # noqa: E402
 from harness.namespaces import is_isolated, memory_folder  # noqa: E402
-from harness.processes import run_checked  # noqa: E402
 from harness.waiting import HarnessError, Repeating  # noqa: E402
 from installations_test import ETCD, PROGRAM  # noqa: E402
 
@@ -101,9 +101,7 @@ class Hosts(Recipe, unittest.TestCase):
         folder = memory_folder()
         cls.network = Network(folder)
         names = ",".join(f"IP:{address}" for address in ["127.0.0.1", *cls.ADDRESSES])
-        request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 365"
-        run_checked("sh", "-ec", f"cd {folder}; {request} -subj /CN=ca -keyout ca.key -out ca.crt; {request} -subj /CN=etcd -keyout etcd.key -out etcd.crt "
-                                     f"-CA ca.crt -CAkey ca.key -addext basicConstraints=CA:FALSE -addext subjectAltName={names}")
+        Authority.create(folder).issue(folder / "etcd", names, "etcd")
 
     def type(self, command):
         return self.machine.run(f"cd; {command}", timeout=200)
@@ -207,10 +205,11 @@ class Systemd(Recipe, installations.Systemd):
 
     def test_recipe(self):
         self.machine = self.boot("m1", "3.5", PROGRAM)
-        request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 365"
-        self.type(f"mkdir -p /etc/pki; cd /etc/pki; {request} -subj /CN=ca -keyout ca.key -out ca.crt; for name in server client; do "
-                  f"{request} -subj /CN=$name -keyout $name.key -out $name.crt -CA ca.crt -CAkey ca.key -addext basicConstraints=CA:FALSE "
-                  "-addext subjectAltName=IP:127.0.0.1; done; chown etcd server.key")
+        folder = memory_folder()
+        authority = Authority.create(folder)
+        for file in (authority.certificate, *(file for name in ("server", "client") for file in authority.issue(folder / name, common_name=name))):
+            self.machine.write(f"/etc/pki/{file.name}", file.read_text())
+        self.type("chmod 600 /etc/pki/*.key; chown etcd /etc/pki/server.key")
         url = "https://127.0.0.1:2379"
         self.machine.write("/etc/default/etcd", f"ETCD_LISTEN_CLIENT_URLS={url}\nETCD_ADVERTISE_CLIENT_URLS={url}\nETCD_CLIENT_CERT_AUTH=true\n"
                            "ETCD_TRUSTED_CA_FILE=/etc/pki/ca.crt\nETCD_CERT_FILE=/etc/pki/server.crt\nETCD_KEY_FILE=/etc/pki/server.key\n")

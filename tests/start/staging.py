@@ -13,10 +13,9 @@ HERE = Path(__file__).resolve().parent
 sys.path.append(str(HERE.parent))
 
 from harness import etcds  # noqa: E402
-from harness.certificates import NEW_KEY, Authority  # noqa: E402
+from harness.certificates import Authority  # noqa: E402
 from harness.hosts.host import Host  # noqa: E402
 from harness.hosts.network import PREFIX, Network  # noqa: E402
-from harness.processes import run_checked  # noqa: E402
 from harness.waiting import require  # noqa: E402
 from operator_steps import Operator, change_variables  # noqa: E402
 
@@ -59,11 +58,8 @@ class Member:
                 self.configure(**{f"{prefix}cert_file": f"/etc/etcd/{stem}.crt", f"{prefix}key_file": f"/etc/etcd/{stem}.key",
                                   f"{prefix}trusted_ca_file": "/etc/etcd/ca.crt", f"{prefix}client_cert_auth": "true"})
 
-    def issue(self, stem, names=None, authority=None, usage="serverAuth,clientAuth"):
-        authority, file = authority or self.stage.authority, self.host.file(f"/etc/etcd/{stem}")
-        run_checked("openssl", "req", "-x509", *NEW_KEY, "-keyout", f"{file}.key", "-out", f"{file}.crt", "-days", "365", "-subj", f"/O={self.name}",
-                    "-CA", authority.certificate, "-CAkey", authority.key, "-addext", f"subjectAltName={names or f'IP:{self.host.address},IP:127.0.0.1'}",
-                    "-addext", "basicConstraints=CA:FALSE", "-addext", f"extendedKeyUsage={usage}")
+    def issue(self, stem, names=None, authority=None, **options):
+        (authority or self.stage.authority).issue(self.host.file(f"/etc/etcd/{stem}"), names or f"IP:{self.host.address},IP:127.0.0.1", **options)
         self.host.run(f"chown etcd /etc/etcd/{stem}.key")
 
     def start(self):

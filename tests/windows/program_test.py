@@ -21,6 +21,7 @@ from aiosmtpd.controller import Controller
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
 from harness import Http, Program, Receiver, etcds, free_port, wait_for  # noqa: E402
+from harness.certificates import self_signed  # noqa: E402
 from harness.postgres import Postgres  # noqa: E402
 
 BUILT = Path(sys.argv.pop(1)).resolve()
@@ -33,11 +34,9 @@ def output_of(*words):
 
 
 def make_certificate(name):
-    """NAME.pem is its own authority. Returns the context of a server."""
-    output_of("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", f"/CN={name}",
-              "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", f"{name}.key", "-out", f"{name}.pem")
+    """NAME.crt is its own authority. Returns the context of a server."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    context.load_cert_chain(f"{name}.pem", f"{name}.key")
+    context.load_cert_chain(*self_signed(Path(name), name))
     return context
 
 
@@ -192,13 +191,13 @@ class Monitor(WindowsCase):
     def test_login_over_https(self):
         self.start_etcd()
         make_certificate("api")
-        self.configure(api={"auth": {"enabled": True}, "tls": {"cert_file": "api.pem", "key_file": "api.key"}})
+        self.configure(api={"auth": {"enabled": True}, "tls": {"cert_file": "api.crt", "key_file": "api.key"}})
         self.command("token", "create", "ann", "--role=viewer")
         token = self.stdout.strip()
         self.enterContext(Program(EXE, self.log))
         self.expect("the API", lambda: subprocess.run([*EXE, "health", "--ready"], capture_output=True).returncode == 0)
         Path("config.yaml").unlink()
-        self.command("login", "https://127.0.0.1:8080", "--cacert=api.pem", stdin=token + b"\r\n")
+        self.command("login", "https://127.0.0.1:8080", "--cacert=api.crt", stdin=token + b"\r\n")
         self.addCleanup(self.command, "logout")
         self.assert_private(next(Path(os.environ["WINEPREFIX"]).glob("drive_c/users/*/AppData/Roaming/etcd-monitor/login.json")))
         self.assertIn("Healthy", self.command("status"))
@@ -239,8 +238,8 @@ class Channels(WindowsCase):
     def test_only_known_authorities_are_trusted(self):
         webhook = self.start_webhook(make_certificate("büro"))
         make_certificate("other")
-        cluster = self.start_etcd(tls={"server_cert": "büro.pem", "server_key": "büro.key"}, flags=["--client-cert-auth", "--trusted-ca-file=other.pem"])
-        client = [f"--endpoints={cluster.urls}", "--cert=other.pem", "--key=other.key"]
+        cluster = self.start_etcd(tls={"server_cert": "büro.crt", "server_key": "büro.key"}, flags=["--client-cert-auth", "--trusted-ca-file=other.crt"])
+        client = [f"--endpoints={cluster.urls}", "--cert=other.crt", "--key=other.key"]
 
         def connect(ca_file, code):
             self.configure(alerts={"webhook": {**webhook, "tls": {"ca_file": ca_file}}})
@@ -248,15 +247,15 @@ class Channels(WindowsCase):
                 self.assertIn("certificate" if code else "", self.command(*words, code=code))
 
         connect("", 1)
-        connect("büro.pem", 0)
-        der = ssl.PEM_cert_to_DER_cert(Path("büro.pem").read_text())
+        connect("büro.crt", 0)
+        der = ssl.PEM_cert_to_DER_cert(Path("büro.crt").read_text())
         digest = hashlib.sha1(der).digest()
         key = rf"HKLM\Software\Microsoft\SystemCertificates\Root\Certificates\{digest.hex().upper()}"
         blob = b"".join(struct.pack("<III", kind, 1, len(value)) + value for kind, value in ((3, digest), (32, der)))
         output_of("wine64", "reg", "add", key, "/v", "Blob", "/t", "REG_BINARY", "/d", blob.hex(), "/f")
         self.addCleanup(output_of, "wine64", "reg", "delete", key, "/f")
         connect("", 0)
-        connect("other.pem", 1)
+        connect("other.crt", 1)
 
     def test_mail(self):
         mails = Mailbox()
@@ -264,7 +263,7 @@ class Channels(WindowsCase):
         server.start()
         self.addCleanup(server.stop)
         self.configure(alerts={"delivery": {"digest_location": "Europe/Berlin"}, "email": {
-            "enabled": True, "smtp_server": "127.0.0.1", "smtp_port": server.port, "ca_file": "mail.pem", "from": "mon@example.com", "to": ["ann@example.com"]}})
+            "enabled": True, "smtp_server": "127.0.0.1", "smtp_port": server.port, "ca_file": "mail.crt", "from": "mon@example.com", "to": ["ann@example.com"]}})
         self.command("alerts", "test", "email")
         self.assertEqual(len(mails), 1)
 

@@ -50,7 +50,7 @@ class Secured(Plain):
 
     def _issue(self, host, folder, *stems):
         for stem in stems:
-            self.authority.issue(host.file(f"{folder}/{stem}"), host.address)
+            self.authority.issue(host.file(f"{folder}/{stem}"), f"IP:{host.address},IP:127.0.0.1")
         shutil.copy(self.authority.certificate, host.file(folder))
 
     def start(self):
