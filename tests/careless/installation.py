@@ -5,10 +5,10 @@ import shlex
 from contextlib import suppress
 from types import SimpleNamespace
 
-from deployments.plain import JOURNALCTL
 from harness import etcds
+from harness.hosts import systemd
 from harness.hosts.clients import Client, Failed, decode, encode
-from harness.hosts.deployment import DATA_DIR, Deployment, Member
+from harness.hosts.deployment import DATA_DIR, Deployment, Service
 from harness.hosts.host import Host
 from harness.hosts.monitor import CONFIG, WEBHOOK_PORT
 from harness.hosts.network import PREFIX, Network
@@ -22,39 +22,13 @@ EVERYTHING = {"key": encode("\0"), "range_end": encode("\0")}
 HOME = "/var/lib/operator"
 VARIABLES = "/etc/default/etcd"
 
-SYSTEMCTL = f"""#!/bin/sh
-for word; do case $word in -*) ;; *) [ -z "$verb" ] && verb=$word || unit=$word ;; esac; done
-[ "$verb" != daemon-reload ] || exit 0
-[ "${{unit%.service}}" = etcd ] || {{ echo "Unit $unit.service not found." >&2; exit 5; }}
-runs() {{ grep -qs '^State:.[^Z]' "/proc/$(cat /run/etcd.pid)/status"; }}
-stop() {{ ! runs || kill -KILL "$(cat /run/etcd.pid)"; while runs; do sleep 0.02; done; }}
-start() {{ runs || {{ setsid sh /run/etcd.sh </dev/null >>/var/log/etcd.log 2>&1 & echo $! >/run/etcd.pid; }}; }}
-case $verb in
-  start) start ;;
-  stop) stop ;;
-  restart) stop; start ;;
-  status | is-active) runs && echo active || {{ echo inactive; exit 3; }} ;;
-  cat) cat /run/etcd.sh ;;
-  show) case $2 in
-    *=LoadState) echo loaded ;;
-    *=ActiveState) runs && echo active || echo inactive ;;
-    *=MainPID) runs && cat /run/etcd.pid || echo 0 ;;
-    *=EnvironmentFiles) echo "{VARIABLES} (ignore_errors=no)" ;;
-    *=ExecStart) sed -n 's/^exec //p' /run/etcd.sh ;;
-  esac ;;
-  *) echo "Unknown command verb $verb." >&2; exit 1 ;;
-esac
-"""
 
+class Member(Service):
+    unit = {"EnvironmentFile": VARIABLES, "KillSignal": "SIGKILL"}
 
-class Service(Member):
     def __init__(self, deployment, host):
         super().__init__(deployment, host)
-        host.write("/usr/local/bin/systemctl", SYSTEMCTL, 0o755)
-        host.write("/usr/local/bin/journalctl", JOURNALCTL, 0o755)
-        host.write("/run/etcd.pid", "none")
         host.install(*self.etcd.programs)
-        deployment.network.accept_ssh(host)
         self.is_learner = False
 
     def settings(self):
@@ -68,7 +42,7 @@ class Service(Member):
         else:
             flags, variables = [f"--{name}={value}" for name, value in self.settings().items()], {}
         self.host.write(VARIABLES, "".join(f"{name}={value}\n" for name, value in variables.items()))
-        self.host.write("/run/etcd.sh", f"set -a; GOMAXPROCS=1; . {VARIABLES}\nexec {shlex.join(['etcd', *flags])}\n")
+        systemd.write_unit(self.host, "etcd", self.unit | {"ExecStart": shlex.join(["etcd", *flags])})
 
     def start(self):
         self.install_unit()
@@ -78,9 +52,7 @@ class Service(Member):
         self.host.run("systemctl stop etcd")
 
     def runs(self):
-        with suppress(OSError):
-            return "State:\tZ" not in self.host.file(f"/proc/{self.host.file('/run/etcd.pid').read_text().strip()}/status").read_text()
-        return False
+        return self.host.file("/run/etcd.pid").exists()
 
     def call(self, path, **body):
         """A member that came back empty has no login."""
@@ -126,7 +98,7 @@ class Service(Member):
 class Installation(Deployment):
     """Circumstances change `flags`, `config`, `uses_variables` and `directory` before start()."""
 
-    member_type = Service
+    member_type = Member
 
     def __init__(self, members):
         etcd = etcds.Version(sandbox.ETCD)
@@ -145,7 +117,7 @@ class Installation(Deployment):
         self.host.run(f"mkdir {HOME}")
 
     def new_member(self, name, number):
-        return Service(self, Host(self.network, name, f"{PREFIX}.{number}"))
+        return Member(self, Host(self.network, name, f"{PREFIX}.{number}"))
 
     def add_member(self, is_learner):
         number = len(self.members) + 1

@@ -104,7 +104,6 @@ def play(draw, root, program, etcd):
         result = {"violations": [(ERROR, f"the seed could not be played: {error!r}")], "ended_after": None}
     if site and result["violations"]:
         for member in site.members:
-            if member.host.file("/var/log/etcd.log").exists():
-                print(f"\n==== end of the log of {member.name}\n{member.log()[-1500:]}")
+            print(f"\n==== end of the log of {member.name}\n{member.log()[-1500:]}")
         print(f"\n==== end of the monitor's log\n{site.monitor_log()[-5000:]}")
     return result

@@ -21,7 +21,7 @@ for place in /etc /usr/local/lib; do
   mount -t overlay -o lowerdir=$place,upperdir=/run/upper$place,workdir=/run/work$place overlay $place
 done
 mount -t tmpfs -o mode=755 tmpfs /etc/systemd/system
-install "$0" /usr/local/sbin/etcd-monitor; install "$1/tests/recipes/systemctl" /usr/local/sbin
+install "$0" /usr/local/sbin/etcd-monitor; install "$1/tests/harness/hosts/systemctl" /usr/local/sbin
 install -D -m 644 -t /usr/local/lib/systemd/system "$1/deploy/systemd/etcd-monitor.service"
 install -D -m 644 "$1/deploy/systemd/etcd-monitor.sysusers" /usr/local/lib/sysusers.d/etcd-monitor.conf
 shift; PATH=/usr/local/sbin:$PATH ETCDMON_PRIVATE_HOST=1 exec "$@"

@@ -228,11 +228,11 @@ def incident(stage, reader):
     reader.show("incidents.md", eventually("etcd-monitor explain", "(?s)prod is down.*Cause: etcd2"))
 
     second.start()
-    third.run("chown -R root: /var/lib/etcd/member")
+    third.host.run("chown -R root: /var/lib/etcd/member")
     third.start()
     fix = reader.show("member-does-not-start.md", eventually(f"etcd-monitor check --hosts --config={CONFIG}", "(?s)2 of 3.*chown", exit=1))
     for command in re.findall(r"\d\. On etcd3: .*\n +(.+)", fix):
-        third.run(command)
+        third.host.run(command)
     reader.type(eventually("etcd-monitor status", "Healthy"))
     reader.show("routing.md", "etcd-monitor silence add HighLatency --cluster=prod --for=2h --comment='load test'", "etcd-monitor silence list")
     reader.show("dashboard.md", "etcd-monitor report --from=7d --file=week.html")
@@ -256,7 +256,7 @@ def members(stage, reader):
     third.lose_disk()
 
     def start_replacement(output):
-        if "ETCD_INITIAL_CLUSTER_STATE=existing" in output and third.settings["initial_cluster_state"] == "new":
+        if "ETCD_INITIAL_CLUSTER_STATE=existing" in output and "ETCD_INITIAL_CLUSTER_STATE=new" in third.settings():
             third.configure(**{name.lower(): value for name, value in re.findall(r"^  ETCD_(\w+)=(\S+)", output, re.MULTILINE)})
             third.start()
 

@@ -16,11 +16,10 @@ import time
 from contextlib import suppress
 from pathlib import Path
 
-TESTS = Path(__file__).resolve().parents[1]
-sys.path.append(str(TESTS))
-
+sys.path.append(str(Path(__file__).resolve().parents[1]))
 from harness import Receiver, etcds  # noqa: E402
 from harness.certificates import Authority  # noqa: E402
+from harness.hosts.debian import DATA, DebianMember  # noqa: E402
 from harness.hosts.host import Host  # noqa: E402
 from harness.hosts.network import PREFIX, Network  # noqa: E402
 from harness.waiting import HarnessError, require  # noqa: E402
@@ -28,7 +27,6 @@ from harness.waiting import HarnessError, require  # noqa: E402
 CONFIG = "/etc/etcd-monitor/config.yaml"
 NAMES = ("etcd1", "etcd2", "etcd3")
 SLACK_URL = "http://slack.example.com/webhook"
-DATA = "/var/lib/etcd"
 # These rules would show how busy the test machine is, or how long the test has run.
 UNSTEADY = ("KnownBadVersion HeartbeatFailures FsyncSlow CommitSlow etcdHighFsyncDurations etcdHighCommitDurations etcdMemberCommunicationSlow "
             "etcdGRPCRequestsSlow etcdHighNumberOfFailedGRPCRequests etcdHighNumberOfFailedProposals PendingProposals ApplyLag RevisionStall "
@@ -85,43 +83,18 @@ class Terminal(Host):
         self.kill("etcd-monitor", signal.SIGINT)
 
 
-class Member(Host):
-    """With the service and the settings file of Debian's package."""
-
+class Member(DebianMember):
     def __init__(self, stage, name):
-        super().__init__(stage.network, name, f"{PREFIX}.{name[-1]}")
-        stage.network.dns.set(name, self.address)
-        stage.network.accept_ssh(self)
-        self.install(*stage.etcd.programs)
-        self.write("/usr/local/bin/systemctl", (TESTS / "start/systemctl").read_text(), 0o755)
-        self.write("/usr/local/bin/journalctl", '#!/bin/sh\ncase "$*" in *"-u etcd"*) cat /var/log/journal ;; esac\n', 0o755)
-        self.run(f"""getent passwd etcd || {{ echo etcd:x:2379:2379::/:/bin/false >>/etc/passwd; echo etcd:x:2379: >>/etc/group; }}
-                     touch /var/log/journal; mkdir {DATA}; mount -t tmpfs -o mode=700,size=1g tmpfs {DATA}; chown etcd: {DATA}""")
-        self.settings = {}
+        super().__init__(stage.network, name, f"{PREFIX}.{name[-1]}", stage.etcd, disk_size="1g")
+        stage.network.dns.set(name, self.host.address)
+        stage.network.accept_ssh(self.host)
         self.configure(name=name, data_dir=DATA, listen_peer_urls="http://0.0.0.0:2380", initial_advertise_peer_urls=f"http://{name}:2380",
                        listen_client_urls=f"{stage.scheme}://0.0.0.0:2379", advertise_client_urls=f"{stage.scheme}://{name}:2379",
                        initial_cluster=",".join(f"{each}=http://{each}:2380" for each in NAMES), initial_cluster_state="new")
 
-    def configure(self, **settings):
-        self.settings |= settings
-        self.write("/etc/default/etcd", "".join(f"ETCD_{name.upper()}={value}\n" for name, value in self.settings.items()))
-
-    def require_certificates(self, authority):
-        self.write("/etc/etcd/ca.crt", authority.certificate.read_text())
-        authority.issue(self.file("/etc/etcd/server"), f"DNS:{self.name}")
-        self.run("chown etcd /etc/etcd/server.key")
-        self.configure(cert_file="/etc/etcd/server.crt", key_file="/etc/etcd/server.key", trusted_ca_file="/etc/etcd/ca.crt", client_cert_auth="true")
-
-    def start(self):
-        self.run("systemctl start etcd")
-
-    def crash(self):
-        self.kill("etcd")
-        require(lambda: not self.file("/run/etcd.pid").exists(), 60, f"the end of {self.name}", pause=0.05)
-
     def lose_disk(self):
         self.crash()
-        self.run(f"rm -r {DATA}/member")
+        self.host.run(f"rm -r {DATA}/member")
 
 
 class Stage:
@@ -150,7 +123,7 @@ class Stage:
         for member in self.members.values():
             member.configure(**settings)
             if tls:
-                member.require_certificates(authority)
+                member.require_certificates("server", authority, f"DNS:{member.name}")
             member.start()
         self.make_leader("etcd1")
 

@@ -16,12 +16,12 @@ from pathlib import Path
 
 import yaml
 
-HERE = Path(__file__).resolve().parent
-ROOT = HERE.parents[1]
-sys.path.append(str(HERE.parent / "start"))
+ROOT = Path(__file__).resolve().parents[2]
+sys.path += [str(ROOT / "tests"), str(ROOT / "tests/start")]
 
 import installations_test as installations  # noqa: E402
 from harness.certificates import Authority  # noqa: E402
+from harness.hosts import systemd  # noqa: E402
 from harness.hosts.host import Host  # noqa: E402
 from harness.hosts.kubernetes import PROGRAMS, images  # noqa: E402
 from harness.hosts.kubernetes.image_store import ImageStore  # noqa: E402
@@ -122,8 +122,9 @@ class Hosts(Recipe, unittest.TestCase):
                        f"--advertise-client-urls={scheme}://{host.address}:2379", *(flag.format(address=host.address) for flag in flags))
         for source, path in zip(("ca.crt", "etcd.crt", "etcd.key"), files):
             self.type(f"install -D -o {owner} -m 600 {keys}/{source} {path}; chown {owner} $(dirname {path}); chmod 700 $(dirname {path})")
-        self.machine.install(PROGRAM, HERE / "systemctl")
-        self.machine.write("/usr/local/lib/systemd/system/etcd-monitor.service", (ROOT / "deploy/systemd/etcd-monitor.service").read_text())
+        self.machine.install(PROGRAM)
+        systemd.install_stand_ins(self.machine)
+        self.machine.write(systemd.unit_file("etcd-monitor"), (ROOT / "deploy/systemd/etcd-monitor.service").read_text())
         self.install_user()
         tls = "".join(f" --{flag}={path}" for flag, path in zip(("cacert", "cert", "key"), files))
         self.type(f"until etcd-monitor ctl --endpoints={scheme}://127.0.0.1:2379{tls} put /kept value; do sleep 1; done")

@@ -13,10 +13,11 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from operator_steps import RESTORE_A_COPY
-from staging import DATA, KEYS, YAML, Stage, peer_list
+from staging import KEYS, YAML, Stage, peer_list
 
 from harness import etcds
 from harness.certificates import DAY, Authority
+from harness.hosts.debian import DATA
 from harness.hosts.network import PREFIX
 from harness.namespaces import is_isolated, memory_folder, run_isolated
 from harness.processes import run_checked
@@ -609,7 +610,7 @@ def only_the_broken_host_can_be_read(stage):
     variables = (line.removeprefix("ETCD_").partition("=") for line in first.host.file("/etc/default/etcd").read_text().split())
     first.host.write(YAML, "".join(f"{name.lower().replace('_', '-')}: {value}\n" for name, _, value in variables))
     first.host.write("/etc/default/etcd", f"DAEMON_ARGS=--config-file={YAML}\n")
-    restart_with(first, f"rm -r {DATA}/member; : >/var/log/journal")
+    restart_with(first, f"rm -r {DATA}/member; : >/var/log/etcd.log")
     stage.know_only(first)
     require(lambda: stage.members[1].etcdctl("endpoint", "health"), 60, "a new leader")
     assert "2 of 3 members are serving, 1 is down" in stage.type(f"etcd-monitor check --hosts {stage.flags} || true")
@@ -624,7 +625,7 @@ def settings_name_only_the_first_member(stage):
     first.stop()
     first.configure(initial_cluster=peer_list([first]))
     overwrite(first, "member/wal/*.wal", 10_000, b"U" * 40)
-    restart_with(first, ": >/var/log/journal")
+    restart_with(first, ": >/var/log/etcd.log")
     stage.know_only(first)
     stage.members[1].put({"/later": "write"})
     stage.expect("wal-damaged", ["m1"])
@@ -692,7 +693,7 @@ def two_hosts_are_gone_and_the_third_was_restarted(stage):
 def start_empty_and_write(stage, member):
     """The log no longer has the earlier start."""
     member.stop()
-    member.host.run(f"rm -r {DATA}/member; : >/var/log/journal")
+    member.host.run(f"rm -r {DATA}/member; : >/var/log/etcd.log")
     member.start()
     for number in range(3):
         require(lambda number=number: member.etcdctl("put", f"/stray/{number}", "write"), 60, "the empty cluster")

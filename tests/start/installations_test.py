@@ -250,7 +250,7 @@ class KubeadmNode(OnKubernetes):
     def test_static_pod(self):
         node = self.start_node()
         node.file("/etc/kubernetes/kubelet.conf").unlink()
-        node.write("/usr/local/bin/systemctl", node.file("/usr/local/bin/systemctl").read_text().replace(" --kubeconfig=/etc/kubernetes/kubelet.conf", ""), 0o755)
+        node.install_kubelet()
         configuration = json.loads(node.file("/var/lib/kubelet/config.yaml").read_text())
         configuration["authentication"]["webhook"] = {"enabled": False}
         node.write("/var/lib/kubelet/config.yaml", json.dumps(configuration | {"authorization": {"mode": "AlwaysAllow"}}))

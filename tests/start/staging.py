@@ -3,85 +3,43 @@
 import itertools
 import json
 import os
-import signal
 import subprocess
 import sys
-from contextlib import suppress
 from pathlib import Path
 
-HERE = Path(__file__).resolve().parent
-sys.path.append(str(HERE.parent))
-
+sys.path.append(str(Path(__file__).resolve().parents[1]))
 from harness import etcds  # noqa: E402
 from harness.certificates import Authority  # noqa: E402
-from harness.hosts.host import Host  # noqa: E402
+from harness.hosts.debian import DATA, SETTINGS, DebianMember  # noqa: E402
 from harness.hosts.network import PREFIX, Network  # noqa: E402
 from harness.waiting import require  # noqa: E402
 from operator_steps import Operator, change_variables  # noqa: E402
 
-DATA = "/var/lib/etcd"
-SETTINGS = "/etc/default/etcd"
 YAML = "/etc/etcd.yml"
 KEYS = {f"/app/{number}": "v" * 200 for number in range(100)}
 
 
-class Member:
+class Member(DebianMember):
     def __init__(self, stage, number):
-        self.stage, self.name = stage, f"m{number}"
-        self.host = Host(stage.network, self.name, f"{PREFIX}.{number}")
-        self.host.write("/usr/local/bin/systemctl", (HERE / "systemctl").read_text(), 0o755)
-        self.host.write("/usr/local/bin/journalctl", '#!/bin/sh\ncase "$*" in *"-u etcd"*) cat /var/log/journal ;; esac\n', 0o755)
-        self.host.write(SETTINGS, "")
-        self.host.run(f"""getent passwd etcd || {{ echo etcd:x:2379:2379::/:/bin/false >>/etc/passwd; echo etcd:x:2379: >>/etc/group; }}
-                          touch /var/log/journal; mkdir {DATA}; mount -t tmpfs -o mode=700,size=300m tmpfs {DATA}; chown etcd: {DATA}""")
-        self.install(stage.etcd)
+        super().__init__(stage.network, f"m{number}", f"{PREFIX}.{number}", stage.etcd, disk_size="300m")
+        self.stage = stage
 
-    def install(self, etcd):
-        self.host.install(*etcd.programs)
+    @property
+    def _names(self):
+        return f"IP:{self.host.address},IP:127.0.0.1"
 
     def url(self, port):
         return f"{self.stage.scheme}://{self.host.address}:{port}"
-
-    def configure(self, **settings):
-        """`arguments` is the command line."""
-        lines = [{"line": f'{"DAEMON_ARGS" if name == "arguments" else "ETCD_" + name.upper()}={value}', "value": value} for name, value in settings.items()]
-        self.host.write(SETTINGS, change_variables(self.host.file(SETTINGS).read_text(), lines))
 
     def configure_as_one_of(self, members):
         self.configure(name=self.name, data_dir=DATA, listen_peer_urls=self.url(2380), initial_advertise_peer_urls=self.url(2380),
                        listen_client_urls=f"{self.url(2379)},{self.stage.scheme}://127.0.0.1:2379", advertise_client_urls=self.url(2379),
                        initial_cluster=peer_list(members), initial_cluster_state="new")
-        if self.stage.authority:
-            self.host.write("/etc/etcd/ca.crt", self.stage.authority.certificate.read_text())
-            for prefix, stem in (("", "server"), ("peer_", "peer")):
-                self.issue(stem)
-                self.configure(**{f"{prefix}cert_file": f"/etc/etcd/{stem}.crt", f"{prefix}key_file": f"/etc/etcd/{stem}.key",
-                                  f"{prefix}trusted_ca_file": "/etc/etcd/ca.crt", f"{prefix}client_cert_auth": "true"})
+        for stem in ("server", "peer") if self.stage.authority else ():
+            self.require_certificates(stem, self.stage.authority, self._names)
 
     def issue(self, stem, names=None, authority=None, **options):
-        (authority or self.stage.authority).issue(self.host.file(f"/etc/etcd/{stem}"), names or f"IP:{self.host.address},IP:127.0.0.1", **options)
-        self.host.run(f"chown etcd /etc/etcd/{stem}.key")
-
-    def start(self):
-        self.host.run("systemctl start etcd")
-
-    def stop(self):
-        self.host.run("systemctl stop etcd")
-
-    def wait_until_down(self):
-        require(lambda: not self.host.file("/run/etcd.pid").exists(), 60, f"the end of {self.name}", pause=0.05)
-
-    def signal(self, number):
-        for pid in self.host.pids("etcd"):
-            with suppress(ProcessLookupError):
-                os.kill(pid, number)
-
-    def crash(self):
-        self.signal(signal.SIGKILL)
-        self.wait_until_down()
-
-    def log(self):
-        return self.host.file("/var/log/journal").read_text(errors="replace")
+        self.install_certificate(stem, authority or self.stage.authority, names or self._names, **options)
 
     def etcdctl(self, *words, stdin=""):
         """Returns the output, or None if it fails."""

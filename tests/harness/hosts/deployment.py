@@ -7,6 +7,7 @@ import signal
 import threading
 from contextlib import suppress
 
+from . import systemd
 from ..processes import run_checked
 from ..slow_sync import Disk
 from ..waiting import HarnessError, poll, require
@@ -59,10 +60,12 @@ class Member:
         limit = ["prlimit", f"--nofile={self.open_files}"] if self.open_files else []
         flags = [f"--{name}={value}" for name, value in (self.default_flags() | self.flags).items()]
         self.host.install(*self.etcd.programs)
-        # Many cells share a few cores, and idle threads of Go would spin on them.
-        self.host.write("/run/etcd.sh", f"GOMAXPROCS=1 exec {shlex.join([*prefix, *limit, 'etcd', *flags])} </dev/null >>/var/log/etcd.log 2>&1\n")
-        self.host.run("setsid --fork sh /run/etcd.sh")
+        self.launch(shlex.join([*prefix, *limit]), shlex.join(["etcd", *flags]))
         poll(self.pid, 5, pause=0.1)
+
+    def launch(self, wrapper, command):
+        # Many cells share a few cores, and idle threads of Go would spin on them.
+        self.host.run(f"GOMAXPROCS=1 setsid --fork {wrapper} {command} </dev/null >>/var/log/etcd.log 2>&1")
 
     def crash(self):
         """Kills the process. The caller starts it again, as the supervisor would."""
@@ -95,6 +98,22 @@ class Member:
 
     def log(self):
         return self.host.file("/var/log/etcd.log").read_text(errors="replace")
+
+
+class Service(Member):
+    """Runs under systemd, on a host that accepts ssh."""
+
+    unit = {"TimeoutStopSec": 20}
+
+    def __init__(self, deployment, host):
+        super().__init__(deployment, host)
+        systemd.install_stand_ins(host)
+        systemd.write_unit(host, "etcd", self.unit)
+        deployment.network.accept_ssh(host)
+
+    def launch(self, wrapper, command):
+        systemd.write_unit(self.host, "etcd", self.unit | {"X-Wrapper": wrapper, "ExecStart": command})
+        self.host.run("systemctl start etcd")
 
 
 class Deployment:

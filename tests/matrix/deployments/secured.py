@@ -3,9 +3,10 @@
 import shutil
 import ssl
 
-from deployments.plain import Plain, Service
+from deployments.plain import Plain
 from harness.certificates import Authority
 from harness.hosts.clients import encode
+from harness.hosts.deployment import Service
 from harness.processes import run_checked
 
 PKI = "/etc/etcd/pki"

@@ -4,6 +4,7 @@ import json
 from contextlib import suppress
 
 from . import PROGRAMS, RUNTIME
+from .. import systemd
 from ...waiting import require
 from ..host import Host
 from .images import REGISTRY
@@ -33,26 +34,7 @@ for LD_LIBRARY_PATH in {RUNTIME}/usr/lib/*-linux-gnu; do export LD_LIBRARY_PATH;
 exec {RUNTIME}/usr/bin/crun --cgroup-manager=disabled "$@"
 """
 # Nothing reads the statistics of cAdvisor, which would take more CPU than the rest of the kubelet.
-SYSTEMCTL = """#!/bin/sh
-for unit; do :; done
-[ "${unit%.service}" = kubelet ] || { echo "Failed to $1 ${unit%.service}.service: Unit ${unit%.service}.service not found." >&2; exit 5; }
-running() { pgrep -x --runstates=D,R,S,T kubelet >/dev/null; }
-stop() { pkill -KILL -x kubelet; while running; do sleep 0.1; done; }
-start() {
-  running || setsid --fork kubelet --config=/var/lib/kubelet/config.yaml --kubeconfig=/etc/kubernetes/kubelet.conf \\
-    --housekeeping-interval=1m </dev/null >>/var/log/kubelet.log 2>&1
-}
-case $1 in
-  start) start ;;
-  stop) stop ;;
-  restart) stop; start ;;
-  status | is-active) running && echo active || { echo inactive; exit 3; } ;;
-  *) echo "Unknown command verb $1." >&2; exit 1 ;;
-esac
-"""
-JOURNALCTL = """#!/bin/sh
-case "$*" in *"-u kubelet"*) tail -n 20 /var/log/kubelet.log ;; *) echo "-- No entries --" ;; esac
-"""
+KUBELET = "kubelet --config=/var/lib/kubelet/config.yaml --housekeeping-interval=1m"
 
 
 def kubelet_configuration(dns):
@@ -85,12 +67,16 @@ class Node(Host):
         self.environment |= {"GOMAXPROCS": "1", "TMPDIR": "/var/tmp", "KUBECONFIG": "/etc/kubernetes/admin.conf"}
         self.install(*(PROGRAMS / name for name in ("kubeadm", "kubelet", "kubectl")),
                      *(RUNTIME / "usr/bin" / name for name in ("containerd", "containerd-shim-runc-v2", "ctr")))
-        for program, script in (("runc", RUNC), ("systemctl", SYSTEMCTL), ("journalctl", JOURNALCTL)):
-            self.write(f"/usr/local/bin/{program}", script, 0o755)
+        self.write("/usr/local/bin/runc", RUNC, 0o755)
+        systemd.install_stand_ins(self)
+        self.install_kubelet("--kubeconfig=/etc/kubernetes/kubelet.conf")
         self.write("/etc/containerd/config.toml", CONTAINERD)
         self.write(f"{NETWORKS}/pods.conflist", json.dumps(POD_NETWORK))
         self.write("/var/lib/kubelet/config.yaml", json.dumps(kubelet_configuration(network.dns.address)))
         self.file("/etc/kubernetes/manifests").mkdir(parents=True, exist_ok=True)
+
+    def install_kubelet(self, flags=""):
+        systemd.write_unit(self, "kubelet", {"ExecStart": f"{KUBELET} {flags}", "KillSignal": "SIGKILL"})
 
     def start_containerd(self, store, disk=None):
         """The container of etcd inherits the disk from containerd."""
@@ -113,6 +99,5 @@ class Node(Host):
     def log_of(self, container):
         """The end of the kubelet's log, and the logs of these containers that the kubelet has kept."""
         files = sorted(self.file("/var/log/pods").glob(f"*/{container}/*.log"), key=lambda file: file.stat().st_mtime)
-        kubelet = self.file("/var/log/kubelet.log")
         return "".join([*(file.read_text(errors="replace") for file in files),
-                        "---- kubelet\n", kubelet.read_text(errors="replace")[-40_000:] if kubelet.exists() else ""])
+                        "---- kubelet\n", self.file("/var/log/kubelet.log").read_text(errors="replace")[-40_000:]])
