@@ -17,7 +17,7 @@ from harness import Program, etcds, wait_for  # noqa: E402
 from harness.certificates import Authority  # noqa: E402
 
 MONITOR = sys.argv.pop(1)
-ETCD = etcds.versions()[-1].etcd
+ETCD = etcds.versions()[-1]
 
 
 def monitor(*arguments: str) -> subprocess.CompletedProcess:
@@ -36,11 +36,8 @@ class PeerPort(unittest.TestCase):
         subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
 
     def start(self, n: int, members: tuple[int, ...], *flags: str, scheme: str = "http") -> None:
-        peers = {each: f"{scheme}://127.0.0.{each}:2380" for each in members}
-        etcd = Program([str(ETCD), f"--name=m{n}", f"--data-dir={self.folder}/m{n}", f"--listen-client-urls={client(n)}",
-                        f"--advertise-client-urls={client(n)}", f"--listen-peer-urls={peers[n]}", f"--initial-advertise-peer-urls={peers[n]}",
-                        "--initial-cluster=" + ",".join(f"m{each}={url}" for each, url in peers.items()), *flags], self.folder / f"m{n}.log")
-        self.addCleanup(etcd.stop)
+        peers = {f"m{each}": f"{scheme}://127.0.0.{each}:2380" for each in members}
+        self.enterContext(Program(ETCD.command(f"m{n}", self.folder / f"m{n}", client(n), peers, *flags), self.folder / f"m{n}.log"))
 
     def check_until(self, text: str, endpoints: str) -> str:
         """A loaded machine may need a second attempt."""

@@ -101,11 +101,8 @@ class Host:
 
     def install(self, members: List["Host"], state: str, *flags: str) -> None:
         """etcd is configured as on the day when the cluster was created."""
-        argv = [self.case.version.etcd, "--name", self.name, "--data-dir", "/var/lib/etcd", "--logger", "zap",
-                "--listen-client-urls", self.client_url(), "--advertise-client-urls", self.client_url(),
-                "--listen-peer-urls", self.peer_url(), "--initial-advertise-peer-urls", self.peer_url(),
-                "--initial-cluster", ",".join(f"{each.name}={each.peer_url()}" for each in members),
-                "--initial-cluster-state", state, *flags]
+        peers = {each.name: each.peer_url() for each in members}
+        argv = self.case.version.command(self.name, "/var/lib/etcd", self.client_url(), peers, "--initial-cluster-state", state, *flags)
         (self.folder / "etcd.sh").write_text("exec " + " ".join(argv))
         self.run("install -d -m 700 -o \"$USER_OF_ETCD\" /var/lib/etcd")
 

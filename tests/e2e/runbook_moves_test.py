@@ -58,10 +58,10 @@ class RunbookMoves(unittest.TestCase):
         return subprocess.check_output([ETCD.etcdctl, f"--endpoints={URL}", *arguments], text=True)
 
     def start(self, wal: str) -> Program:
+        command = ETCD.command("m1", DATA, URL, {"m1": "http://127.0.0.1:2380"}, f"--wal-dir={wal}", "--heartbeat-interval=10", "--election-timeout=50")
         # The user may not be allowed to enter the folder of the program, so root opens the file.
-        etcd = Program(["bash", "-c", f'exec setpriv --reuid={USER} --regid={USER} --clear-groups --pdeathsig=TERM /proc/self/fd/3 "$@" 3<"$0"', ETCD.etcd,
-                        f"--data-dir={DATA}", f"--wal-dir={wal}", f"--listen-client-urls={URL}", f"--advertise-client-urls={URL}",
-                        "--listen-peer-urls=http://127.0.0.1:2380", "--heartbeat-interval=10", "--election-timeout=50"], self.folder / "etcd.log")
+        as_user = f'exec setpriv --reuid={USER} --regid={USER} --clear-groups --pdeathsig=TERM /proc/self/fd/3 "$@" 3<"$0"'
+        etcd = Program(["bash", "-c", as_user, *command], self.folder / "etcd.log")
         self.addCleanup(etcd.stop)
         wait_for(lambda: not etcd.alive() or Http("127.0.0.1", 2379).get("/health")[0] == 200, 30, "etcd")
         self.assertTrue(etcd.alive(), (self.folder / "etcd.log").read_text()[-1000:])

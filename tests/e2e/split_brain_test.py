@@ -23,7 +23,7 @@ sys.path.append(str(Path(__file__).resolve().parents[1]))
 from harness import Http, Program, etcds, wait_for  # noqa: E402
 
 MONITOR = sys.argv.pop(1)
-ETCD = Path(etcds.versions()[-1].etcd)
+ETCD = etcds.versions()[-1]
 
 
 def url(number: int, port: int = 2379) -> str:
@@ -31,7 +31,7 @@ def url(number: int, port: int = 2379) -> str:
 
 
 def ctl(number: int, *arguments: str) -> subprocess.CompletedProcess:
-    return subprocess.run([ETCD.with_name("etcdctl"), f"--endpoints={url(number)}", *arguments], capture_output=True, text=True)
+    return subprocess.run([ETCD.etcdctl, f"--endpoints={url(number)}", *arguments], capture_output=True, text=True)
 
 
 class SplitBrain(unittest.TestCase):
@@ -41,11 +41,8 @@ class SplitBrain(unittest.TestCase):
         return program
 
     def launch(self, number: int, size: int, state: str) -> Program:
-        initial = ",".join(f"cp{each}={url(each, 2380)}" for each in range(1, size + 1))
-        return self.start(
-            str(ETCD), f"--name=cp{number}", f"--data-dir={self.folder}/cp{number}", f"--listen-client-urls={url(number)}",
-            f"--advertise-client-urls={url(number)}", f"--listen-peer-urls={url(number, 2380)}", f"--initial-advertise-peer-urls={url(number, 2380)}",
-            f"--initial-cluster={initial}", f"--initial-cluster-state={state}", log=f"cp{number}")
+        name, peers = f"cp{number}", {f"cp{each}": url(each, 2380) for each in range(1, size + 1)}
+        return self.start(*ETCD.command(name, self.folder / name, url(number), peers, f"--initial-cluster-state={state}"), log=name)
 
     def start_member(self, number: int) -> Program:
         member = self.launch(number, number, "new" if number == 1 else "existing")
@@ -74,7 +71,7 @@ class SplitBrain(unittest.TestCase):
 
     def start_alone(self, number: int, *addresses: int) -> Program:
         """With etcd's default name and advertised URLs, so that only the data differs."""
-        server = self.start(str(ETCD), f"--data-dir={self.folder}/db{number}", "--listen-client-urls=" + ",".join(map(url, (number, *addresses))),
+        server = self.start(ETCD.etcd, f"--data-dir={self.folder}/db{number}", "--listen-client-urls=" + ",".join(map(url, (number, *addresses))),
                             "--advertise-client-urls=http://localhost:2379", f"--listen-peer-urls={url(number, 2380)}", log=f"db{number}")
         self.insist(number, "endpoint", "health")
         return server
@@ -83,7 +80,7 @@ class SplitBrain(unittest.TestCase):
         first = self.start_alone(1, 4)
         self.start(MONITOR, "--endpoints=" + ",".join(map(url, (1, 2, 3, 4))), "--api-host=127.0.0.1", "--health-check-interval=5s",
                    f"--storage-directory={self.folder}/state", log="monitor")
-        writer = self.start("bash", "-c", f"while :; do {ETCD.with_name('etcdctl')} --endpoints={url(1)} put key value; done", log="writer")
+        writer = self.start("bash", "-c", f"while :; do {ETCD.etcdctl} --endpoints={url(1)} put key value; done", log="writer")
         for restarts in (True, False):
             result = self.check(1, 4)
             self.assertEqual(result["code"], 0)

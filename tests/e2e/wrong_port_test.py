@@ -17,7 +17,7 @@ from harness import Program, etcds, wait_for  # noqa: E402
 from harness.certificates import self_signed  # noqa: E402
 
 MONITOR = sys.argv.pop(1)
-ETCD = Path(etcds.versions()[-1].etcd)
+ETCD = etcds.versions()[-1]
 
 
 class WrongPort(unittest.TestCase):
@@ -32,10 +32,8 @@ class WrongPort(unittest.TestCase):
             certificate, key = self_signed(folder / "etcd", "etcd")
             served = [f"--{use}{part}-file={file}" for use in ("", "peer-") for part, file in (("cert", certificate), ("key", key))]
             trusted = [f"--cacert={certificate}"]
-        etcd = Program([str(ETCD), f"--data-dir={folder}/data", f"--listen-client-urls={client}", f"--advertise-client-urls={client}",
-                        f"--listen-peer-urls={peer}", f"--initial-advertise-peer-urls={peer}", f"--initial-cluster=default={peer}",
-                        f"--listen-metrics-urls={metrics}", *served], folder / "etcd.log")
-        self.addCleanup(etcd.stop)
+        command = ETCD.command("default", folder / "data", client, {"default": peer}, f"--listen-metrics-urls={metrics}", *served)
+        self.enterContext(Program(command, folder / "etcd.log"))
 
         def check(url: str) -> subprocess.CompletedProcess:
             return subprocess.run([MONITOR, "check", f"--endpoints={url}", *trusted], capture_output=True, text=True)

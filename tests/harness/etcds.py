@@ -37,6 +37,12 @@ class Version:
     def restorer(self) -> Path:
         return self.folder / ("etcdctl" if self.minor == "3.4" else "etcdutl")
 
+    def command(self, name: str, data: Union[str, Path], client: str, peers: Dict[str, str], *flags: str) -> List[str]:
+        """Starts a member that serves clients at the URL `client`. `peers` has the peer URL of each member of its first cluster."""
+        return [self.etcd, "--name", name, "--data-dir", str(data), "--listen-client-urls", client, "--advertise-client-urls", client,
+                "--listen-peer-urls", peers[name], "--initial-advertise-peer-urls", peers[name],
+                "--initial-cluster", ",".join(f"{each}={url}" for each, url in peers.items()), "--logger", "zap", *flags]
+
 
 def further_folders() -> List[str]:
     """The subfolders of $ETCDMON_ETCD_DIR. A mistake in the variable must not let the tests pass on other versions."""
@@ -130,12 +136,8 @@ class Cluster:
         return Disk(self.folder / f"{name}.sync-delay")
 
     def start(self, name: str) -> None:
-        peer = {n: f"http://127.0.0.1:{p}" for n, p in self._peer_ports.items()}
-        argv = [self.version.etcd, "--name", name, "--data-dir", str(self.folder / name),
-                "--listen-client-urls", self.url(name), "--advertise-client-urls", self.url(name),
-                "--listen-peer-urls", peer[name], "--initial-advertise-peer-urls", peer[name],
-                "--initial-cluster", ",".join(f"{n}={u}" for n, u in peer.items()),
-                "--logger", "zap", "--log-outputs", "stderr", *self.flags]
+        peers = {each: f"http://127.0.0.1:{port}" for each, port in self._peer_ports.items()}
+        argv = self.version.command(name, self.folder / name, self.url(name), peers, "--log-outputs", "stderr", *self.flags)
         if self.tls:
             argv += ["--cert-file", self.tls["server_cert"], "--key-file", self.tls["server_key"]]
             # curl and h2load bring no certificate; /metrics is asked in plain text.
