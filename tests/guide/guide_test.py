@@ -13,11 +13,11 @@ from pathlib import Path
 import yaml
 from pages import GUIDE, ROOT, Page
 from reader import Command, Reader, eventually
-from stage import CONFIG, SLACK_URL, Stage, Terminal
+from stage import SLACK_URL, Stage, Terminal
 
 from harness import etcds
 from harness.certificates import Authority
-from harness.hosts.monitor import start_postgres
+from harness.hosts.monitor import CONFIG, start_postgres
 from harness.namespaces import is_isolated, memory_folder, run_isolated
 from harness.waiting import Repeating
 

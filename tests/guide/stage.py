@@ -21,10 +21,10 @@ from harness import Receiver, etcds  # noqa: E402
 from harness.certificates import Authority  # noqa: E402
 from harness.hosts.debian import DATA, DebianMember  # noqa: E402
 from harness.hosts.host import Host  # noqa: E402
+from harness.hosts.monitor import CONFIG  # noqa: E402
 from harness.hosts.network import PREFIX, Network  # noqa: E402
 from harness.waiting import HarnessError, require  # noqa: E402
 
-CONFIG = "/etc/etcd-monitor/config.yaml"
 NAMES = ("etcd1", "etcd2", "etcd3")
 SLACK_URL = "http://slack.example.com/webhook"
 # These rules would show how busy the test machine is, or how long the test has run.

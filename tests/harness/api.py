@@ -40,7 +40,7 @@ class Http:
         self._connection = None
 
 
-def get_json(port: int, path: str) -> Any:
-    """One request to 127.0.0.1 on a new connection."""
-    with contextlib.closing(Http("127.0.0.1", port)) as client:
+def get_json(port: int, path: str, host: str = "127.0.0.1") -> Any:
+    """One request on a new connection."""
+    with contextlib.closing(Http(host, port)) as client:
         return client.json(path)

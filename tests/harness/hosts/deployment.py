@@ -13,7 +13,7 @@ from ..slow_sync import Disk
 from ..waiting import HarnessError, poll, require
 from .clients import Client, Failed, encode
 from .host import Host
-from .monitor import Monitor
+from .monitor import MonitorService
 from .network import PREFIX
 from .stand_in import Refused
 
@@ -125,7 +125,7 @@ class Deployment:
     supervised = False      # a controller starts the members, so no command of an operator does
     weight = 1              # how many ordinary cells one of its cells counts as
     start_seconds = 30      # from the start of a member until it must work
-    host_type, member_type, monitor_type = Host, Member, Monitor
+    host_type, member_type, monitor_type = Host, Member, MonitorService
 
     scheme = "http"
     tls = None              # the ssl.SSLContext of applications

@@ -3,12 +3,12 @@
 import json
 import signal
 import subprocess
-import urllib.request
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 from . import crashes
-from ..processes import run_checked
+from ..api import get_json
+from ..processes import OPEN_ACCESS, run_checked
 from ..waiting import require
 from .host import Host
 from .network import PREFIX
@@ -38,7 +38,7 @@ def start_postgres(network):
     return f"postgresql://postgres@{host.address}/postgres"
 
 
-class Monitor:
+class MonitorService:
     def __init__(self, deployment):
         self.deployment = deployment
         network, cell = deployment.network, deployment.cell
@@ -77,8 +77,8 @@ class Monitor:
             self._start(host)
 
     def _start(self, host):
-        variables = [f"ETCDMON_RECORDING={self.steps}"] if self.deployment.cell.records else []
-        host.spawn("env", "ETCD_MONITOR_API_ANONYMOUS_ROLE=admin", *variables, "etcd-monitor", SERVICE, log="/var/log/etcd-monitor.log")
+        variables = OPEN_ACCESS | ({"ETCDMON_RECORDING": self.steps} if self.deployment.cell.records else {})
+        host.spawn("env", *(f"{name}={value}" for name, value in variables.items()), "etcd-monitor", SERVICE, log="/var/log/etcd-monitor.log")
         require(lambda: self._get(host.address, "/health"), 60, f"the monitor on {host.name}")
 
     def restart(self):
@@ -117,8 +117,7 @@ class Monitor:
     @staticmethod
     def _get(address, path):
         try:
-            with urllib.request.urlopen(f"http://{address}:8080{path}", timeout=5) as response:
-                return json.load(response)
+            return get_json(8080, path, address)
         except (OSError, ValueError):
             return None
 

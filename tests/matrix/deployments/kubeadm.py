@@ -17,7 +17,7 @@ from harness.hosts.kubernetes import PROGRAMS, chart, control_plane, images
 from harness.hosts.kubernetes.control_plane import MANIFESTS, PKI
 from harness.hosts.kubernetes.image_store import ImageStore
 from harness.hosts.kubernetes.node import POD_ADDRESS, Node
-from harness.hosts.monitor import CONFIG, Monitor
+from harness.hosts.monitor import CONFIG, MonitorService
 from harness.hosts.network import PREFIX
 from harness.processes import run_checked
 from harness.waiting import Repeating, poll, require
@@ -86,7 +86,7 @@ class StaticPod(Member):
         return self.host.log_of("etcd")
 
 
-class MonitorPod(Monitor):
+class MonitorPod(MonitorService):
     """The operator works on its node, with a copy of its configuration and certificate."""
 
     def __init__(self, deployment):
