@@ -1,4 +1,4 @@
-"""What the Python tests share: processes, etcd, a monitor and its API, certificates and a webhook receiver. See tests/README.md.
+"""What the Python tests share: processes, etcd, a monitor and its API, certificates and a webhook receiver, and hosts in `hosts`. See tests/README.md.
 
 The names below need only the standard library, since `make test` imports them on systems without the other packages.
 """
