@@ -63,7 +63,7 @@ export function read(answer: Prefixes): PrefixUse {
       ...{ ...PLAIN, prefix, keys, bytes, growth: growth ?? null },
       ...(isKey ? { key: { key: prefix, key_base64: base64 } } : {}),
       id: prefix ?? `base64:${base64}`,
-      name: prefix === null ? `base64:${base64}` : prefix.slice(folder.length) || prefix,
+      name: prefix === null ? `base64:${base64 ?? UNKNOWN}` : prefix.slice(folder.length) || prefix,
     };
   });
   return { under, isLive: true, keys: answer.keys, bytes: answer.bytes, growth: null, rows };
