@@ -98,9 +98,11 @@ test("both restore commands work, one after the other", async () => {
   const page = await open("c/prod-eu/backups?restore");
   const commands = page.getByRole("region", { name: "Restore" }).locator(".command code");
   await page.getByRole("button", { name: "Latest" }).click({ timeout: 90_000 });
-  await expect(type(commands.first())).rejects.toThrow("omit --scripts");
-  for (const command of [commands.first(), commands.last()])
-    expect(await type(command, "--initial-cluster=infra1=http://127.0.0.1:2380")).toContain("restore.sh");
+  // The members share a host, for which there are no scripts.
+  for (const command of [commands.first(), commands.last()]) {
+    expect(await command.innerText()).not.toContain("--scripts");
+    expect(await type(command)).toContain("snapshot restore");
+  }
 }, 180_000);
 
 test("the form for a point in time keeps its input while the monitor restarts", async () => {

@@ -129,7 +129,9 @@ test("a backup is made on request, and the restore command names its configurati
   await page.getByRole("button", { name: "Start the backup" }).click();
   await page.getByRole("cell", { name: "verified by a test restore" }).waitFor();
   await page.getByRole("button", { name: "Restore" }).click();
-  await page.getByText(`--at=latest --config=${join(monitor.folder, "config.yaml")}`).waitFor();
+  await page
+    .getByText(`--at=latest --scripts=restore-prod-eu --config=${join(monitor.folder, "config.yaml")}`)
+    .waitFor();
   expect(errors()).toEqual([]);
 });
 
