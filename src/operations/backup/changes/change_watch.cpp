@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "async/task_scope.hpp"
+#include "async/when_all.hpp"
 #include "backup/changes/coverage.hpp"
 #include "backup/majority.hpp"
 #include "etcd/address_book.hpp"
@@ -95,6 +96,21 @@ std::vector<net::Endpoint> endpoints_of_members(const std::vector<model::MemberE
   return endpoints;
 }
 
+// True only if members have answered, and none of them has a leader.
+Task<bool> lacks_leader(etcd::MemberConnections& connections) {
+  const auto deadline = std::chrono::steady_clock::now() + 1s;
+  std::vector<Task<Result<wire::StatusResponse>>> requests;
+  for (const auto& name : connections.endpoint_names()) {
+    if (const auto connection = connections.connect_to_member(name))
+      requests.push_back(etcd::Maintenance(**connection).status(deadline));
+  }
+  const auto statuses = co_await async::when_all(std::move(requests));
+  const auto has_answered = [](const auto& status) { return status.has_value(); };
+  const auto has_leader = [](const auto& status) { return status && status->leader() != 0; };
+  co_return std::ranges::any_of(statuses, has_answered) &&
+      std::ranges::none_of(statuses, has_leader);
+}
+
 Error chain_has_ended(const Recorder& recorder) {
   return {ErrorCode::kAborted,
           std::string(explanation_of(recorder.end().value_or(ChainCause::kSkipped)))};
@@ -162,7 +178,9 @@ Task<Result<etcd::ClusterState>> ChangeWatch::read_cluster_at(
   etcd::ClusterConnections::Options options{.connection = options_};
   options.connection.endpoints = std::move(endpoints);
   etcd::ClusterConnections connections(parts_.executor, resolver_, std::move(options), Logger{});
-  auto cluster = co_await etcd::read_cluster_state(connections);
+  Result<etcd::ClusterState> cluster = Error{ErrorCode::kUnavailable, "no member has a leader"};
+  // The list needs a quorum, and etcd would count each retry as a failed request of a client.
+  if (!co_await lacks_leader(connections)) cluster = co_await etcd::read_cluster_state(connections);
   co_await connections.close();
   co_return cluster;
 }
