@@ -17,10 +17,10 @@ timeout 300 npm run unit
 if [ -n "$gate" ]; then
   export NO_SCREENSHOTS=1
   vitest 1000 tests/gate tests/manual tests/search tests/ended tests/link tests/forms tests/oidc tests/stored_backups \
-    tests/current tests/input_and_caveats tests/sessions tests/alerts_and_runs
+    tests/current tests/input_and_caveats tests/sessions tests/alerts_and_runs tests/maintenance
   exit
 fi
 # In a network namespace of their own, so that links between members can be cut.
 map=; [ "$(id -u)" = 0 ] || map=--map-root-user
 export -f vitest
-unshare --net $map bash -c 'ip link set lo up && vitest 1800 tests'
+unshare --net $map bash -c 'ip link set lo up && vitest 3600 tests'

@@ -63,9 +63,10 @@ test("an incident keeps a failed delivery after the channel works again", async 
   await page.getByText("delivery to webhook is failing").waitFor(PATIENT);
   await page.getByRole("link", { name: "Open incident" }).click();
   const failure = page.getByText("webhook could not be notified");
-  await failure.waitFor();
-  const attempts = async () => (await world.api("events?type=notification_retry")).events;
-  await waitFor(async () => Date.now() - Date.parse((await attempts()).at(-1).at) > 6000, "the channel has failed");
+  // The message of another incident may have failed first.
+  await failure.waitFor(PATIENT);
+  // A failure that a retry makes up for within 5 s is left out.
+  await page.waitForTimeout(6000);
   status = 200;
   await page.getByText("webhook notified of").waitFor(PATIENT);
   expect(await failure.count()).toBe(1);

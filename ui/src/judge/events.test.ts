@@ -72,3 +72,8 @@ test("a benchmark whose start is unknown is marked as ended", () => {
     { at: Date.parse(time(21)), text: "benchmark ended" },
   ]);
 });
+
+test("a member is marked where it went down, and not again before it is back", () => {
+  const events = ["member_down", "member_up", "member_down", "member_down"].map((type, age) => event(40 - age, type));
+  expect(marksOf(events).map(({ at }) => at)).toEqual([40, 37].map((minute) => Date.parse(time(minute))));
+});

@@ -209,14 +209,24 @@ const LABELS: Record<string, (event: Event) => string> = {
   benchmark_ended: (event) => (textIn(event, "started_at") ? "benchmark" : "benchmark ended"),
   alarm_raised: (event) => `alarm on ${event.subject}`,
 };
-export const MARKED = Object.keys(LABELS).join(",");
+export const MARKED = [...Object.keys(LABELS), "member_up"].join(",");
 
+/** A member that is starting is reported again when its peers reach it before the monitor does. */
+function isStillDown(event: Event, events: readonly Event[]): boolean {
+  const isAboutIt = ({ type, subject }: Event) =>
+    subject === event.subject && (type === "member_down" || type === "member_up");
+  return (
+    event.type === "member_down" && events.slice(events.indexOf(event) + 1).find(isAboutIt)?.type === "member_down"
+  );
+}
+
+/** `events`: the newest first. */
 export function marksOf(events: readonly Event[]): Mark[] {
   return events.flatMap((event) => {
     // A benchmark is logged at its end, but its effect in a chart begins at its start.
     const at = parse((event.type === "benchmark_ended" && textIn(event, "started_at")) || event.at);
     const label = LABELS[event.type];
-    if (at === undefined || !label) return [];
+    if (at === undefined || !label || isStillDown(event, events)) return [];
     const tone = event.severity === "critical" ? "crit" : event.severity === "warning" ? "warn" : "";
     return [{ at, text: label(event), tone }];
   });

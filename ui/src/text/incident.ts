@@ -32,7 +32,7 @@ export const lengthText = (incident: BlindSpots, seconds: number) =>
   `${hasBlindSpot(incident) ? "at least " : ""}${exact(seconds)}`;
 
 /** How long the problem in the headline lasted; undefined: it has not ended. */
-export const problemLength = (incident: Incident): string | undefined =>
+export const problemLength = (incident: BlindSpots & Pick<Incident, "problem_seconds">): string | undefined =>
   incident.problem_seconds === null ? undefined : lengthText(incident, Math.max(1, incident.problem_seconds));
 
 const CAUSE_LABELS = { possible: "Possible cause", likely: "Most likely cause", certain: "Cause" };

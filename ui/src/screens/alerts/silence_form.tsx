@@ -265,11 +265,6 @@ export function SilenceForm({ silences, choices, alerts, onClose, onCreated }: P
         These alerts stay muted even if they become critical. Other problems are still sent.
       </p>
       <ProblemText problem={send.problem} />
-      {confirms && (
-        <p className="problem" role="alert">
-          This silence mutes a critical alert that is firing. Press the button again to confirm.
-        </p>
-      )}
       <p className="actions">
         <ActionButton action={send} className="first" type="submit" disabled={!all[0]?.length || !seconds}>
           {confirms ? "Silence the critical alert" : `Silence for ${exact(seconds)}`}
@@ -278,6 +273,12 @@ export function SilenceForm({ silences, choices, alerts, onClose, onCreated }: P
           Cancel
         </button>
       </p>
+      {/* Below the button, which must not move between the two presses. */}
+      {confirms && (
+        <p className="problem" role="alert">
+          This silence mutes a critical alert that is firing. Press the button again to confirm.
+        </p>
+      )}
     </form>
   );
 }

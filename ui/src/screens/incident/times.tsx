@@ -1,7 +1,7 @@
 // How long it took until an incident was reported, acknowledged and over.
 import type { ReactNode } from "react";
 import type { IncidentStory } from "../../data/types";
-import { afterText } from "../../text/incident";
+import { afterText, problemLength } from "../../text/incident";
 import { clock, parse, utc } from "../../text/time";
 import { UNKNOWN } from "../../text/units";
 
@@ -50,7 +50,9 @@ export function Times({ story }: { story: IncidentStory }) {
   const { acknowledgement, impact_after_seconds: impact } = story;
   const began = parse(story.began_at) ?? 0;
   const later = story.is_end_unobserved ? "or later, while the monitor was stopped" : "";
-  const start = impact !== null && impact >= 1 ? `affected applications from ${clock(began + impact * 1000)}` : "";
+  // The list of incidents has this length.
+  const length = impact !== null && impact >= 1 && problemLength(story);
+  const start = length ? `${length} after applications were first affected` : "";
   return (
     <dl className="facts five">
       <Step name="Alert sent" began={began} after={story.notified_after_seconds} note={story.notified.join(", ")} />

@@ -35,7 +35,7 @@ function pauseText(seconds: number | null): string {
 function factsOf(work: Maintenance, now: number): [string, string, string][] {
   const [from, to] = [parse(work.starts_at) ?? now, parse(work.ended_at) ?? parse(work.until) ?? now];
   const pause = parse(work.longest_write_pause_at);
-  const restarted = work.members.filter((member) => member.stopped_at !== null).length;
+  const restarted = work.members.filter(({ state }) => state === "done" || state === "catches_up").length;
   const open = work.suppressed.filter(
     (each, index) =>
       !each.resolved &&

@@ -1,5 +1,6 @@
 // What the pages of planned work have in common: the members in their order, and what is sent.
 import { address } from "../../address";
+import { ActiveSilences } from "../../components/active_silences";
 import { Link } from "../../components/link";
 import { Moment } from "../../components/moment";
 import { Name } from "../../components/name";
@@ -99,9 +100,10 @@ export function Suppressed({ work, title, now }: { work: Maintenance; title: str
   );
 }
 
-export const StillSent = ({ work }: { work: Pick<Maintenance, "still_sent"> }) => (
+export const StillSent = ({ work }: { work: Pick<Maintenance, "cluster" | "still_sent"> }) => (
   <section className="section">
     <h2>Still sent</h2>
+    <ActiveSilences cluster={work.cluster} />
     <ul className="lines">
       {work.still_sent.map((text) => (
         <li key={text}>{text}</li>
