@@ -61,7 +61,7 @@ test("the backups of a monitor whose change log is off are listed", async () => 
   const { page, errors } = await open(PAGE, (page) =>
     changeAnswers<Backups>(page, PATH, (answer) => ({ changes: { ...answer.changes, ...EMPTY, state: "off" } })),
   );
-  await page.getByRole("cell", { name: "prod-eu-3h.db" }).waitFor();
+  await page.getByRole("cell", { name: "prod-eu-3h.db", exact: true }).waitFor();
   await page.getByText("The change log is off").waitFor();
   expect(await page.getByText("Point-in-time recovery").count()).toBe(0);
   expect(errors()).toEqual([]);

@@ -58,7 +58,7 @@ test("an administrator may do all", async () => {
   await page.getByText("read, alert, operate, keys, admin").waitFor();
   errors(); // The first request without a session was refused.
   await openMore(page, "Keys");
-  await page.getByText("A value is shown when you open its key.").waitFor();
+  await page.getByRole("button", { name: "Browse" }).waitFor();
   expect(errors()).toEqual([]);
   await page.context().close();
 });

@@ -69,9 +69,9 @@ export const useClusters = () => useResource<Clusters>(CLUSTERS, HEARTBEAT);
 export const useStatus = (cluster: string | null) => useResource<ClusterStatus>(of("cluster/status", cluster), STATE);
 export const useMembers = (cluster: string | null) => useResource<Members>(of("cluster/members", cluster), STATE);
 export const usePeers = (cluster: string | null) =>
-  useResource<Peers>(of("cluster/peers", cluster), { every: 30_000, topics: ["status"] });
+  useResource<Peers>(of("cluster/peers", cluster), { every: 60_000, topics: ["status"] });
 export const useLeader = (cluster: string | null) =>
-  useResource<Leader>(of("cluster/leader", cluster), { every: 30_000, topics: ["status"] });
+  useResource<Leader>(of("cluster/leader", cluster), { every: 60_000, topics: ["status"] });
 export const useCurrentMetrics = (cluster: string | null) =>
   useResource<CurrentMetrics>(of("metrics/current", cluster), { ...STATE, every: 10_000 });
 const NO_LIMITS: readonly MetricLimit[] = [];
@@ -89,7 +89,7 @@ export const useChannels = (allowed = true) =>
 
 /** A repair that runs is followed step by step. */
 export function useRepairs(): Resource<Repairs> {
-  const answer = useResource<Repairs>(REPAIRS, { every: 15_000, topics: ["alert", "event", "status"] });
+  const answer = useResource<Repairs>(REPAIRS, { every: 30_000, topics: ["alert", "event", "status"] });
   const isRunning = answer.data?.repairs.some((repair) => repair.state === "running") ?? false;
   useRefresh(isRunning ? REPAIRS : null, 3000);
   return answer;

@@ -7,7 +7,7 @@ import type { IncidentStory, Incidents } from "./types";
 
 // A note of another person is no alert, so the page is also requested now and then.
 const STORY = { every: 10_000, topics: ["alert", "event"] } as const;
-const SUMMARY = { ...STORY, every: 20_000 } as const;
+const SUMMARY = { ...STORY, every: 30_000 } as const;
 // When a problem ends, the status changes, but its alerts do not.
 const LIST = { every: 15_000, topics: ["alert", "status"] } as const;
 

@@ -5,7 +5,7 @@ import { useAlerts } from "./cluster";
 import { MINUTE, useNow, useResource } from "./page";
 import type { Silence, Silences } from "./types";
 
-export const useSilences = () => useResource<Silences>("/api/v1/silences", { every: 15_000, topics: [] });
+export const useSilences = () => useResource<Silences>("/api/v1/silences", { every: 30_000, topics: [] });
 
 export const useActiveSilences = (cluster: string): Silence[] => activeOn(cluster, useSilences().data?.silences ?? []);
 
