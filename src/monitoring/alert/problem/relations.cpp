@@ -1,11 +1,13 @@
 #include "alert/problem/relations.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <optional>
 #include <utility>
 #include <vector>
 
 #include "alert/cause/explains.hpp"
+#include "alert/fading.hpp"
 #include "alert/headline/problem.hpp"
 #include "alert/rule.hpp"
 

@@ -47,8 +47,7 @@ bool is_owed(Item item) {
   const auto& alert = *item.report().alert;
   const auto* const told = item.problem->told;
   return item.alert->was_muted && counts_past(item.problem->record->key.family) &&
-         alert.evidence == model::Evidence::kFound &&
-         (told == nullptr || told->at.wall < alert.firing_since);
+         !alert.cleared_at && (told == nullptr || told->at.wall < alert.firing_since);
 }
 
 // The large database of a member that is down does not delay the end for the others.

@@ -3,7 +3,7 @@
 #include <chrono>
 #include <vector>
 
-#include "alert/problem/relations.hpp"
+#include "alert/fading.hpp"
 
 namespace etcdmon::alert {
 

@@ -180,7 +180,8 @@ Task<Result<etcd::ClusterState>> ChangeWatch::read_cluster_at(
   etcd::ClusterConnections connections(parts_.executor, resolver_, std::move(options), Logger{});
   Result<etcd::ClusterState> cluster = Error{ErrorCode::kUnavailable, "no member has a leader"};
   // The list needs a quorum, and etcd would count each retry as a failed request of a client.
-  if (!co_await lacks_leader(connections)) cluster = co_await etcd::read_cluster_state(connections);
+  const bool is_leaderless = co_await lacks_leader(connections);
+  if (!is_leaderless) cluster = co_await etcd::read_cluster_state(connections);
   co_await connections.close();
   co_return cluster;
 }
