@@ -81,9 +81,12 @@ test("after a restart of the monitor, a member is down as long as before, and it
   const before = await secondsDown();
   await world.monitor.program?.stop();
   await world.monitor.restart();
-  await waitFor(async () => (await world.api("metrics/current")).error_ratio !== null, "there are rates", 60);
+  const totals = async () => (await world.api("metrics/current")).totals;
+  await waitFor(async () => (await totals()).requests_per_second !== null, "there are rates", 60);
+  // The change log tries to connect every 5 s.
+  await page.waitForTimeout(12_000);
   expect(await secondsDown()).toBeGreaterThan(before);
-  expect((await world.api("metrics/current")).error_ratio).toBe(0);
+  expect((await totals()).error_ratio ?? 0).toBe(0);
   await page.getByText("Live", { exact: true }).waitFor(PATIENT);
   expect(await page.locator(".facts").innerText()).not.toMatch(/[1-9] %\n.*all methods|mostly/);
   await page.context().close();

@@ -7,11 +7,11 @@
 #include <utility>
 
 #include "async/task_scope.hpp"
-#include "async/when_all.hpp"
 #include "backup/changes/coverage.hpp"
 #include "backup/majority.hpp"
 #include "etcd/address_book.hpp"
 #include "etcd/errors.hpp"
+#include "etcd/leader_probe.hpp"
 #include "etcd/lease.hpp"
 #include "etcd/maintenance.hpp"
 #include "etcd/member_connections.hpp"
@@ -96,21 +96,6 @@ std::vector<net::Endpoint> endpoints_of_members(const std::vector<model::MemberE
   return endpoints;
 }
 
-// True only if members have answered, and none of them has a leader.
-Task<bool> lacks_leader(etcd::MemberConnections& connections) {
-  const auto deadline = std::chrono::steady_clock::now() + 1s;
-  std::vector<Task<Result<wire::StatusResponse>>> requests;
-  for (const auto& name : connections.endpoint_names()) {
-    if (const auto connection = connections.connect_to_member(name))
-      requests.push_back(etcd::Maintenance(**connection).status(deadline));
-  }
-  const auto statuses = co_await async::when_all(std::move(requests));
-  const auto has_answered = [](const auto& status) { return status.has_value(); };
-  const auto has_leader = [](const auto& status) { return status && status->leader() != 0; };
-  co_return std::ranges::any_of(statuses, has_answered) &&
-      std::ranges::none_of(statuses, has_leader);
-}
-
 Error chain_has_ended(const Recorder& recorder) {
   return {ErrorCode::kAborted,
           std::string(explanation_of(recorder.end().value_or(ChainCause::kSkipped)))};
@@ -180,7 +165,7 @@ Task<Result<etcd::ClusterState>> ChangeWatch::read_cluster_at(
   etcd::ClusterConnections connections(parts_.executor, resolver_, std::move(options), Logger{});
   Result<etcd::ClusterState> cluster = Error{ErrorCode::kUnavailable, "no member has a leader"};
   // The list needs a quorum, and etcd would count each retry as a failed request of a client.
-  const bool is_leaderless = co_await lacks_leader(connections);
+  const bool is_leaderless = co_await etcd::lacks_leader(connections);
   if (!is_leaderless) cluster = co_await etcd::read_cluster_state(connections);
   co_await connections.close();
   co_return cluster;
