@@ -1,6 +1,7 @@
 #include "insight/incident/outages.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <iterator>
 
 #include "alert/cause/explains.hpp"
@@ -10,6 +11,9 @@
 namespace etcdmon::insight {
 
 namespace {
+
+// The members report an alarm one after another, so its outage may seem to pause as it begins.
+constexpr std::chrono::seconds kShortestPause{1};
 
 model::Diagnosis cause_of_outage(const ExplainedOutage& outage, const model::Incident& incident,
                                  const IncidentRecords& records) {
@@ -39,8 +43,14 @@ std::vector<ExplainedOutage> outages_of(const model::Incident& incident,
                                         const IncidentRecords& records) {
   std::vector<ExplainedOutage> outages;
   if (!incident.outages) return outages;
-  for (const auto& ended : incident.outages->ended) outages.push_back({ended.since, ended.until});
-  if (const auto since = incident.outages->ongoing_since) outages.push_back({.since = *since});
+  const auto add = [&outages](WallTime since, std::optional<WallTime> until) {
+    if (outages.empty() || since >= outages.back().until.value_or(since) + kShortestPause)
+      outages.push_back({since, until});
+    else
+      outages.back().until = until;
+  };
+  for (const auto& ended : incident.outages->ended) add(ended.since, ended.until);
+  if (const auto since = incident.outages->ongoing_since) add(*since, std::nullopt);
   for (auto& outage : outages) outage.cause = cause_of_outage(outage, incident, records);
   return outages;
 }

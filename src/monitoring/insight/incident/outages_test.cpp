@@ -33,5 +33,15 @@ TEST(IncidentOutages, HaveTheirOwnCauses) {
   EXPECT_EQ(outages[2].until, std::nullopt);
 }
 
+TEST(IncidentOutages, AreOneAcrossAPauseOfAMoment) {
+  model::Incident incident;
+  incident.outages->add({kFirstOutage, kFirstOutage + 100ms});
+  incident.outages->ongoing_since = kFirstOutage + 300ms;
+  const auto outages = outages_of(incident, {});
+  ASSERT_EQ(outages.size(), 1U);
+  EXPECT_EQ(outages[0].since, kFirstOutage);
+  EXPECT_EQ(outages[0].until, std::nullopt);
+}
+
 }  // namespace
 }  // namespace etcdmon::insight

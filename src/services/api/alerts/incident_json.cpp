@@ -185,10 +185,8 @@ void write_incident(JsonWriter& out, const Incident& incident,
   const auto unavailable = times.without_writes;
   out.member("unavailable_seconds",
              unavailable ? std::optional(std::round(rest::seconds(*unavailable))) : std::nullopt);
-  const auto& outages = incident.outages;
   out.member("outage_count",
-             unavailable ? std::optional(outages->ended.size() + (outages->ongoing_since ? 1 : 0))
-                         : std::nullopt);
+             unavailable ? std::optional(insight::outages_of(incident, {}).size()) : std::nullopt);
   out.member("alert_count", incident.alerts.size());
 }
 
