@@ -5,9 +5,8 @@
 
 namespace etcdmon::etcd {
 
-/// True only if a configured endpoint says that it has no leader, and none has one. etcd 3.4
-/// and 3.5 refuse this question before they count it, so it does not change the error rate of an
-/// outage.
+/// True only if a configured endpoint says that it has no leader, and none has one. etcd 3.5
+/// refuses this question before it counts it, so the error rate of an outage does not change.
 Task<bool> lacks_leader(MemberConnections& connections);
 
 }  // namespace etcdmon::etcd
