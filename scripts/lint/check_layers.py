@@ -34,9 +34,12 @@ LIBRARY = re.compile(
 SYSTEM = re.compile(r"\.h$|^csignal$|^boost/(winapi|asio/(posix|windows))/")
 PLATFORM_CONDITION = re.compile(r"^\s*#\s*(el)?if.*\b(_*(WIN\d|MINGW|MSC_|APPLE|MACH_|linux|unix|GLIBC|LIBCPP)|BOOST_\w*(WINDOWS|OS_))")
 
-DECIDES = re.compile(r"^alert/(cause/(diagnosis|measurements)|headline/(ranking|ranked_view)|conclusion/\w+|incident/incident_cause|problem/(course|relations|present_problems))\.hpp$")
+DECIDES = re.compile(
+    r"^alert/(cause/(diagnosis|searches)|problem/(ranking|present_problems|incident/incident_cause|record/(course|relations))"
+    r"|words/(headline/ranked_view|conclusion/\w+))\.hpp$"
+)
 JUDGES_PROBLEMS = re.compile(
-    r"alert/(cause/explains|headline/problem|incident/join_reason|rules/ended)\.hpp"
+    r"alert/(rules/(explains|ended)|problem/(problem|incident/join_reason))\.hpp"
     r"|\b(ref_of|can_produce|explains|sustains|is_same_problem|is_same_kind|problem_of|end_evidence)\("
     r"|\bAssessment\b|\bevidence [=!]="
 )
@@ -106,7 +109,7 @@ def check_records(path: Path, number: int, line: str) -> List[Finding]:
 
 def check_incidents(path: Path, number: int, line: str) -> List[Finding]:
     """Incidents group problems, and must not decide again when one begins or ends."""
-    is_source = path.parts[-3:-1] == ("alert", "incident") and not path.name.endswith("_test.cpp")
+    is_source = path.parts[-3:-1] == ("problem", "incident") and not path.name.endswith("_test.cpp")
     found = TIMES_OF_ALERTS.search(line.split("//")[0]) if is_source else None
     return [Finding(path, number, "records", f"{found.group(0)} is for the ProblemBook: read the Course")] if found else []
 

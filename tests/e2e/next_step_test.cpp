@@ -8,8 +8,8 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "alert/advice/advice.hpp"
-#include "alert/rule.hpp"
+#include "alert/rules/rule.hpp"
+#include "alert/words/advice/advice.hpp"
 #include "kit/command.hpp"
 #include "kit/etcd_cluster.hpp"
 #include "kit/monitor.hpp"

@@ -13,8 +13,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "alert/advice/clients.hpp"
-#include "alert/advice/testing/advised_cluster.hpp"
+#include "alert/words/advice/clients.hpp"
+#include "alert/words/advice/testing/advised_cluster.hpp"
 #include "kit/command.hpp"
 
 namespace etcdmon::alert {

@@ -11,9 +11,9 @@
 
 #include <fmt/format.h>
 
-#include "alert/engine.hpp"
-#include "alert/live_source.hpp"
-#include "alert/rule_settings.hpp"
+#include "alert/engine/engine.hpp"
+#include "alert/engine/live_source.hpp"
+#include "alert/rules/rule_settings.hpp"
 #include "model/testing/states.hpp"
 
 namespace {

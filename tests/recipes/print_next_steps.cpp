@@ -10,8 +10,8 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "alert/advice/advice.hpp"
-#include "alert/rule.hpp"
+#include "alert/rules/rule.hpp"
+#include "alert/words/advice/advice.hpp"
 #include "app/cluster_monitor.hpp"
 #include "app/cluster_options.hpp"
 #include "app/invocations.hpp"

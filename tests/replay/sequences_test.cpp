@@ -11,7 +11,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "alert/headline/incident_summary.hpp"
+#include "alert/words/headline/incident_summary.hpp"
 #include "base/testing/folders.hpp"
 #include "insight/incident/times.hpp"
 #include "notify/sending/alert_notifier.hpp"

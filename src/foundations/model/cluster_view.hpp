@@ -22,8 +22,8 @@
 #include "model/verdict.hpp"
 
 namespace etcdmon::alert {
-struct Circumstances;  // alert/cause/circumstances.hpp
-struct Problem;        // alert/headline/problem.hpp
+struct Circumstances;  // alert/rules/circumstances.hpp
+struct Problem;        // alert/problem/problem.hpp
 }  // namespace etcdmon::alert
 
 namespace etcdmon::model {

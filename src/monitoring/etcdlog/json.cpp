@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "alert/rule.hpp"
+#include "alert/rules/rule.hpp"
 #include "etcdlog/explanation.hpp"
 
 namespace etcdmon::etcdlog {

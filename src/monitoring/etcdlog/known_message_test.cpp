@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
-#include "alert/runbooks.hpp"
+#include "alert/words/runbooks/runbooks.hpp"
 #include "base/testing/patterns.hpp"
 #include "etcdlog/matcher.hpp"
 

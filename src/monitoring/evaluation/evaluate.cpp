@@ -8,12 +8,12 @@
 #include <utility>
 
 #include "alert/cause/diagnosis.hpp"
-#include "alert/conclusion/conclusion.hpp"
-#include "alert/conclusion/lead.hpp"
-#include "alert/maintenance/progress.hpp"
-#include "alert/maintenance/shared_step.hpp"
-#include "alert/maintenance/steps.hpp"
+#include "alert/problem/maintenance/progress.hpp"
+#include "alert/problem/maintenance/shared_step.hpp"
 #include "alert/rules/reported.hpp"
+#include "alert/words/conclusion/conclusion.hpp"
+#include "alert/words/conclusion/lead.hpp"
+#include "alert/words/maintenance/steps.hpp"
 #include "collect/judge/changes.hpp"
 #include "collect/latency_probes.hpp"
 #include "collect/scrape/derive.hpp"

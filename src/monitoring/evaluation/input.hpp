@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "alert/advice/facts.hpp"
-#include "alert/cause/circumstances.hpp"
-#include "alert/live_source.hpp"
-#include "alert/rule_input.hpp"
+#include "alert/cause/facts.hpp"
+#include "alert/engine/live_source.hpp"
+#include "alert/rules/circumstances.hpp"
+#include "alert/rules/rule_input.hpp"
 #include "collect/monitoring_options.hpp"
 #include "model/cluster_view.hpp"
 

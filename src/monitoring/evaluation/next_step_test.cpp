@@ -8,9 +8,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "alert/advice/advice.hpp"
-#include "alert/maintenance/progress.hpp"
-#include "alert/rule.hpp"
+#include "alert/problem/maintenance/progress.hpp"
+#include "alert/rules/rule.hpp"
+#include "alert/words/advice/advice.hpp"
 #include "evaluation/testing/operated_cluster.hpp"
 #include "model/testing/all_checks.hpp"
 

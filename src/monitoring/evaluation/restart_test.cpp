@@ -4,8 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "alert/headline/headline.hpp"
-#include "alert/headline/incident_summary.hpp"
+#include "alert/words/headline/headline.hpp"
+#include "alert/words/headline/incident_summary.hpp"
 #include "collect/testing/test_cluster.hpp"
 #include "evaluation/evaluate.hpp"
 

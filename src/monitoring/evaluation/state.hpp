@@ -9,10 +9,10 @@
 #include <vector>
 
 #include "alert/cause/cause_recorder.hpp"
-#include "alert/engine.hpp"
-#include "alert/live_source.hpp"
-#include "alert/metric_limits.hpp"
-#include "alert/restored_alerts.hpp"
+#include "alert/engine/engine.hpp"
+#include "alert/engine/live_source.hpp"
+#include "alert/problem/record/restored_alerts.hpp"
+#include "alert/rules/metric_limits.hpp"
 #include "collect/judge/judge.hpp"
 #include "model/cluster_view.hpp"
 

@@ -8,7 +8,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "alert/problem/problem_key.hpp"
+#include "alert/rules/problem_key.hpp"
 
 namespace etcdmon::insight {
 

@@ -10,7 +10,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "alert/engine_state.hpp"
+#include "alert/engine/engine_state.hpp"
 #include "base/rfc3339.hpp"
 #include "base/units.hpp"
 

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "alert/problem/problem_book.hpp"
+#include "alert/problem/record/problem_book.hpp"
 #include "alert/testing/cluster_state.hpp"
 
 namespace etcdmon::insight {

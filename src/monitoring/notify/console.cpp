@@ -6,8 +6,8 @@
 
 #include <fmt/format.h>
 
-#include "alert/rule.hpp"
-#include "alert/runbooks.hpp"
+#include "alert/rules/rule.hpp"
+#include "alert/words/runbooks/runbooks.hpp"
 #include "base/printable_text.hpp"
 #include "notify/text.hpp"
 

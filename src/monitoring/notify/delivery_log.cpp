@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "alert/rule.hpp"
+#include "alert/rules/rule.hpp"
 #include "store/state_store.hpp"
 
 namespace etcdmon::notify {

@@ -7,8 +7,8 @@
 #include <optional>
 #include <string>
 
-#include "alert/problem/problem_key.hpp"
 #include "alert/routing/notification_router.hpp"
+#include "alert/rules/problem_key.hpp"
 #include "base/clock.hpp"
 #include "base/result.hpp"
 #include "model/notification.hpp"

@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "alert/engine.hpp"
+#include "alert/engine/engine.hpp"
 #include "net/http_client.hpp"
 #include "net/mailer.hpp"
 #include "notify/text.hpp"

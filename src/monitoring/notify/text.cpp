@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "alert/runbooks.hpp"
+#include "alert/words/runbooks/runbooks.hpp"
 #include "base/units.hpp"
 #include "base/url.hpp"
 #include "model/texts.hpp"

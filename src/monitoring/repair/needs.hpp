@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "alert/advice/space_plan.hpp"
+#include "alert/cause/space_plan.hpp"
 #include "repair/cluster_facts.hpp"
 #include "repair/plan.hpp"
 #include "repair/settings.hpp"

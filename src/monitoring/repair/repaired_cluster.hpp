@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "alert/advice/facts.hpp"
+#include "alert/cause/facts.hpp"
 #include "async/task.hpp"
 #include "base/result.hpp"
 #include "etcd/cluster_state.hpp"

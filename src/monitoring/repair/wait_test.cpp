@@ -11,7 +11,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "alert/engine.hpp"
+#include "alert/engine/engine.hpp"
 #include "base/etcd_error.hpp"
 #include "model/testing/all_checks.hpp"
 #include "model/testing/states.hpp"

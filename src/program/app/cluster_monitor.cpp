@@ -7,9 +7,9 @@
 
 #include <fmt/format.h>
 
-#include "alert/advice/own_command.hpp"
 #include "alert/rules/reported.hpp"
-#include "alert/user_rule.hpp"
+#include "alert/rules/user/user_rule.hpp"
+#include "alert/words/advice/own_command.hpp"
 #include "app/invocations.hpp"
 #include "app/recording.hpp"
 #include "collect/calm.hpp"

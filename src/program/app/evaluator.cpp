@@ -4,7 +4,7 @@
 #include <iterator>
 #include <utility>
 
-#include "alert/data_loss.hpp"
+#include "alert/words/data_loss.hpp"
 #include "notify/sending/alert_notifier.hpp"
 
 namespace etcdmon::app {

@@ -11,8 +11,8 @@
 #include <fmt/format.h>
 
 #include "alert/routing/known_alerts.hpp"
-#include "alert/rule_file.hpp"
-#include "alert/runbooks.hpp"
+#include "alert/rules/user/rule_file.hpp"
+#include "alert/words/runbooks/runbooks.hpp"
 #include "app/fleet_settings.hpp"
 #include "app/named_files.hpp"
 #include "app/settings.hpp"

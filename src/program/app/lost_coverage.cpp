@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "alert/engine_state.hpp"
+#include "alert/engine/engine_state.hpp"
 #include "alert/rules/about_monitor.hpp"
 #include "model/texts.hpp"
 #include "notify/test_message.hpp"

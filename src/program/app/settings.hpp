@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "alert/routing/settings.hpp"
-#include "alert/rule_settings.hpp"
+#include "alert/rules/rule_settings.hpp"
 #include "api/push/push.hpp"
 #include "api/settings.hpp"
 #include "app/report_settings.hpp"

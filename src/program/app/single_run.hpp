@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "alert/engine.hpp"
+#include "alert/engine/engine.hpp"
 #include "collect/monitoring_options.hpp"
 #include "model/cluster_view.hpp"
 

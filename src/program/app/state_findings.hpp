@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "alert/rule_input.hpp"
+#include "alert/rules/rule_input.hpp"
 #include "store/history/history_recorder.hpp"
 #include "store/open_state.hpp"
 #include "store/state_writer.hpp"

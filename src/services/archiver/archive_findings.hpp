@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "alert/rule_input.hpp"
+#include "alert/rules/rule_input.hpp"
 #include "backup/page.hpp"
 #include "backup/schedule.hpp"
 

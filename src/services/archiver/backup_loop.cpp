@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "alert/advice/facts.hpp"
+#include "alert/cause/facts.hpp"
 #include "alert/rules/reported.hpp"
 #include "archiver/archive_findings.hpp"
 #include "archiver/backup_command.hpp"

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "alert/rule_input.hpp"
+#include "alert/rules/rule_input.hpp"
 #include "backup/changes/status.hpp"
 #include "model/cluster_view.hpp"
 

@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "alert/advice/own_command.hpp"
+#include "alert/words/advice/own_command.hpp"
 #include "base/printable_text.hpp"
 #include "base/shell_word.hpp"
 

@@ -5,8 +5,8 @@
 #include <optional>
 #include <vector>
 
-#include "alert/advice/facts.hpp"
-#include "alert/rule_input.hpp"
+#include "alert/cause/facts.hpp"
+#include "alert/rules/rule_input.hpp"
 #include "backup/page.hpp"
 #include "backup/plain_files.hpp"
 

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "alert/rule_input.hpp"
+#include "alert/rules/rule_input.hpp"
 #include "archiver/restore_step.hpp"
 #include "backup/backup_tracker.hpp"
 #include "backup/settings.hpp"

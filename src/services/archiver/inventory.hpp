@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "alert/rule_input.hpp"
+#include "alert/rules/rule_input.hpp"
 #include "base/clock.hpp"
 
 namespace etcdmon::archiver {

@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "alert/advice/own_command.hpp"
+#include "alert/words/advice/own_command.hpp"
 #include "backup/distribution/distribution.hpp"
 #include "base/printable_text.hpp"
 #include "base/shell_word.hpp"

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "alert/advice/facts.hpp"
+#include "alert/cause/facts.hpp"
 #include "backup/page.hpp"
 #include "backup/record.hpp"
 #include "model/advice.hpp"

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "alert/rule.hpp"
+#include "alert/rules/rule.hpp"
 #include "async/task.hpp"
 #include "base/result.hpp"
 #include "benchmarks/run.hpp"

@@ -5,11 +5,11 @@
 
 #include <fmt/format.h>
 
-#include "alert/engine_state.hpp"
-#include "alert/maintenance/expected_alerts.hpp"
-#include "alert/maintenance/overlap.hpp"
-#include "alert/maintenance/progress.hpp"
-#include "alert/maintenance/shared_step.hpp"
+#include "alert/engine/engine_state.hpp"
+#include "alert/problem/maintenance/expected_alerts.hpp"
+#include "alert/problem/maintenance/overlap.hpp"
+#include "alert/problem/maintenance/progress.hpp"
+#include "alert/problem/maintenance/shared_step.hpp"
 #include "base/units.hpp"
 #include "maintenance/maintenance_record.hpp"
 

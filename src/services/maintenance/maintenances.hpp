@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "alert/maintenance/steps.hpp"
+#include "alert/words/maintenance/steps.hpp"
 #include "base/clock.hpp"
 #include "base/log.hpp"
 #include "base/result.hpp"

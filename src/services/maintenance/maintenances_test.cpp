@@ -5,8 +5,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "alert/maintenance/texts.hpp"
 #include "alert/testing/scene.hpp"
+#include "alert/words/maintenance/texts.hpp"
 #include "interfaces/testing/fake_views.hpp"
 
 namespace etcdmon::maintenance {

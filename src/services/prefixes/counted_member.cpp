@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "alert/rule.hpp"
+#include "alert/rules/rule.hpp"
 #include "repair/facts.hpp"
 
 namespace etcdmon::prefixes {

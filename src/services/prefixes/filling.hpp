@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
-#include "alert/advice/facts.hpp"
-#include "alert/cause/leading_writes.hpp"
+#include "alert/cause/facts.hpp"
+#include "alert/rules/leading_writes.hpp"
 #include "async/task.hpp"
 #include "base/clock.hpp"
 #include "base/result.hpp"

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "alert/rule_input.hpp"
+#include "alert/rules/rule_input.hpp"
 #include "base/key_prefix.hpp"
 
 namespace etcdmon::prefixes {

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "alert/rule_input.hpp"
+#include "alert/rules/rule_input.hpp"
 #include "async/semaphore.hpp"
 #include "async/task_scope.hpp"
 #include "interfaces/connection_source.hpp"

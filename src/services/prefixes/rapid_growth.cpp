@@ -5,7 +5,7 @@
 #include <ranges>
 #include <utility>
 
-#include "alert/basis.hpp"
+#include "alert/engine/basis.hpp"
 #include "prefixes/writes/leading.hpp"
 
 namespace etcdmon::prefixes {

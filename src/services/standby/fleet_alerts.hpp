@@ -4,7 +4,7 @@
 #include <span>
 #include <string_view>
 
-#include "alert/rule_input.hpp"
+#include "alert/rules/rule_input.hpp"
 #include "store/fleet/fleet_member.hpp"
 
 namespace etcdmon::standby {

@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "alert/restored_alerts.hpp"
+#include "alert/problem/record/restored_alerts.hpp"
 #include "alert/routing/monitor_routes.hpp"
 #include "notify/sending/notified_records.hpp"
 #include "store/alert_json.hpp"

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <tuple>
 
-#include "alert/cause/explains.hpp"
+#include "alert/rules/explains.hpp"
 
 namespace etcdmon::alert {
 

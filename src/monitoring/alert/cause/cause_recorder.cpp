@@ -7,11 +7,11 @@
 
 #include <fmt/format.h>
 
-#include "alert/cause/circumstances.hpp"
 #include "alert/cause/diagnosis.hpp"
-#include "alert/cause/explains.hpp"
 #include "alert/cause/observations.hpp"
-#include "alert/rule.hpp"
+#include "alert/rules/circumstances.hpp"
+#include "alert/rules/explains.hpp"
+#include "alert/rules/rule.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::alert {

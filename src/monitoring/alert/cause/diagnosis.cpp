@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "alert/cause/explains.hpp"
-#include "alert/cause/measurements.hpp"
-#include "alert/headline/cause_problem.hpp"
-#include "alert/rule.hpp"
+#include "alert/problem/cause_problem.hpp"
+#include "alert/rules/explains.hpp"
+#include "alert/rules/measurements.hpp"
+#include "alert/rules/rule.hpp"
 
 namespace etcdmon::alert {
 

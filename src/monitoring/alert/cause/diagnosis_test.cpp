@@ -6,8 +6,8 @@
 #include <gtest/gtest.h>
 
 #include "alert/cause/testing/cause_cases.hpp"
-#include "alert/headline/headline.hpp"
 #include "alert/testing/concluded.hpp"
+#include "alert/words/headline/headline.hpp"
 #include "model/testing/states.hpp"
 #include "model/trends.hpp"
 

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "alert/cause/measurements.hpp"
+#include "alert/rules/measurements.hpp"
 #include "base/units.hpp"
 #include "model/texts.hpp"
 

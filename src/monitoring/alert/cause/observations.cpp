@@ -8,8 +8,8 @@
 
 #include <fmt/format.h>
 
-#include "alert/cause/explains.hpp"
-#include "alert/cause/measurements.hpp"
+#include "alert/rules/explains.hpp"
+#include "alert/rules/measurements.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::alert {

@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "alert/cause/measurements.hpp"
+#include "alert/rules/measurements.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::alert {

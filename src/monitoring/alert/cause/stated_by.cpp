@@ -1,6 +1,6 @@
 #include "alert/cause/stated_by.hpp"
 
-#include "alert/rule.hpp"
+#include "alert/rules/rule.hpp"
 
 namespace etcdmon::alert {
 

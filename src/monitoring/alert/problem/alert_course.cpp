@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "alert/headline/headline.hpp"
 #include "alert/problem/present_problems.hpp"
+#include "alert/words/headline/headline.hpp"
 
 namespace etcdmon::alert {
 

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "alert/engine_state.hpp"
-#include "alert/headline/problem.hpp"
+#include "alert/engine/engine_state.hpp"
+#include "alert/problem/problem.hpp"
 #include "model/alert.hpp"
 
 namespace etcdmon::alert {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "alert/headline/problem.hpp"
+#include "alert/problem/problem.hpp"
 #include "model/verdict.hpp"
 
 namespace etcdmon::alert {

@@ -5,8 +5,8 @@
 #include <iterator>
 #include <utility>
 
-#include "alert/headline/headline.hpp"
-#include "alert/headline/ranking.hpp"
+#include "alert/problem/ranking.hpp"
+#include "alert/words/headline/headline.hpp"
 
 namespace etcdmon::alert {
 

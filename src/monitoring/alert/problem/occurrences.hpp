@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "alert/headline/problem.hpp"
 #include "alert/problem/first_look.hpp"
+#include "alert/problem/problem.hpp"
 #include "model/cluster_view.hpp"
 
 namespace etcdmon::alert {

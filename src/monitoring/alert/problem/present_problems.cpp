@@ -7,11 +7,11 @@
 #include <vector>
 
 #include "alert/cause/diagnosis.hpp"
-#include "alert/end_evidence.hpp"
-#include "alert/engine_state.hpp"
-#include "alert/headline/cause_problem.hpp"
-#include "alert/headline/failed_requests.hpp"
-#include "alert/maintenance/expected_alerts.hpp"
+#include "alert/engine/end_evidence.hpp"
+#include "alert/engine/engine_state.hpp"
+#include "alert/problem/cause_problem.hpp"
+#include "alert/problem/failed_requests.hpp"
+#include "alert/problem/maintenance/expected_alerts.hpp"
 #include "model/equal_hashes.hpp"
 #include "model/peer_finding.hpp"
 #include "model/recorded_cause.hpp"

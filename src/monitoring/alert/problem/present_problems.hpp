@@ -1,7 +1,7 @@
 // alert/problem/present_problems.hpp: the problems that the view of a cluster shows. Pure.
 #pragma once
 
-#include "alert/headline/ranking.hpp"
+#include "alert/problem/ranking.hpp"
 #include "model/cluster_view.hpp"
 #include "model/diagnosis.hpp"
 

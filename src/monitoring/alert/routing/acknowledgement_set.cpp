@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "alert/headline/headline.hpp"
+#include "alert/words/headline/headline.hpp"
 
 namespace etcdmon::alert {
 

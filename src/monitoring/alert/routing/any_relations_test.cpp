@@ -6,8 +6,8 @@
 
 #include <gtest/gtest.h>
 
-#include "alert/cause/explains.hpp"
-#include "alert/rule.hpp"
+#include "alert/rules/explains.hpp"
+#include "alert/rules/rule.hpp"
 #include "alert/testing/router_scene.hpp"
 
 namespace etcdmon::alert {

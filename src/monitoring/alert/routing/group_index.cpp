@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "alert/engine_state.hpp"
+#include "alert/engine/engine_state.hpp"
 
 namespace etcdmon::alert {
 

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "alert/incident/incident_record.hpp"
+#include "alert/problem/incident/incident_record.hpp"
 #include "base/clock.hpp"
 #include "base/result.hpp"
 

@@ -6,9 +6,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "alert/alerts_source.hpp"
-#include "alert/rule.hpp"
+#include "alert/engine/alerts_source.hpp"
 #include "alert/rules/about_monitor.hpp"
+#include "alert/rules/rule.hpp"
 #include "base/ascii_case.hpp"
 #include "config/suggest.hpp"
 

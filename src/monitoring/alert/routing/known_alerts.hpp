@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "alert/routing/route.hpp"
-#include "alert/user_rule.hpp"
+#include "alert/rules/user/user_rule.hpp"
 
 namespace etcdmon::alert {
 

@@ -9,7 +9,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "alert/headline/names.hpp"
+#include "alert/words/headline/names.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::alert {

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "alert/engine_state.hpp"
+#include "alert/engine/engine_state.hpp"
 #include "alert/rules/about_monitor.hpp"
 
 namespace etcdmon::alert {

@@ -3,7 +3,7 @@
 #include <chrono>
 #include <vector>
 
-#include "alert/fading.hpp"
+#include "alert/problem/record/fading.hpp"
 
 namespace etcdmon::alert {
 

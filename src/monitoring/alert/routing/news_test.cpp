@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "alert/routing/next_told.hpp"
-#include "alert/rule.hpp"
+#include "alert/rules/rule.hpp"
 #include "alert/testing/router_scene.hpp"
 
 namespace etcdmon::alert {

@@ -7,10 +7,10 @@
 
 #include <fmt/format.h>
 
-#include "alert/data_loss.hpp"
-#include "alert/engine_state.hpp"
+#include "alert/engine/engine_state.hpp"
 #include "alert/routing/pages.hpp"
 #include "alert/routing/reconcile.hpp"
+#include "alert/words/data_loss.hpp"
 
 namespace etcdmon::alert {
 

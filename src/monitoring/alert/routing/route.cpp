@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "alert/rule.hpp"
+#include "alert/rules/rule.hpp"
 #include "base/assert.hpp"
 
 namespace etcdmon::alert {

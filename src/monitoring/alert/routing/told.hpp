@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-#include "alert/problem/problem_record.hpp"
+#include "alert/problem/record/problem_record.hpp"
 #include "promql/label_matcher.hpp"
 
 namespace etcdmon::alert {

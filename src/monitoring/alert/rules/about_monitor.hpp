@@ -5,7 +5,7 @@
 #include <span>
 #include <string_view>
 
-#include "alert/rule.hpp"
+#include "alert/rules/rule.hpp"
 
 namespace etcdmon::alert {
 

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "alert/rule.hpp"
+#include "alert/rules/rule.hpp"
 
 namespace etcdmon::alert {
 namespace {

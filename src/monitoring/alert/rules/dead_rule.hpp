@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "alert/rule.hpp"
+#include "alert/rules/rule.hpp"
 
 namespace etcdmon::alert {
 

@@ -7,9 +7,9 @@
 
 #include <fmt/format.h>
 
-#include "alert/headline/problem.hpp"
-#include "alert/rule.hpp"
+#include "alert/problem/problem.hpp"
 #include "alert/rules/leader_changes.hpp"
+#include "alert/rules/rule.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::alert {

@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 
-#include "alert/end_evidence.hpp"
-#include "alert/rule_input.hpp"
+#include "alert/engine/end_evidence.hpp"
+#include "alert/rules/rule_input.hpp"
 #include "model/alert.hpp"
 
 namespace etcdmon::alert {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "alert/rule_input.hpp"
+#include "alert/rules/rule_input.hpp"
 
 namespace etcdmon::alert {
 

@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "alert/incident/incident_book.hpp"
+#include "alert/problem/incident/incident_book.hpp"
 #include "alert/testing/followed_incidents.hpp"
 #include "alert/testing/scene.hpp"
 #include "model/testing/states.hpp"

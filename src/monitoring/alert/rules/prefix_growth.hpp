@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "alert/rule_input.hpp"
 #include "alert/rules/reported.hpp"
+#include "alert/rules/rule_input.hpp"
 #include "base/clock.hpp"
 
 namespace etcdmon::alert {

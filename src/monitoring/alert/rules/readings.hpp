@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "alert/rule.hpp"
+#include "alert/rules/rule.hpp"
 #include "model/periods.hpp"
 
 namespace etcdmon::alert {

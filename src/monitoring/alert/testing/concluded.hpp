@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "alert/cause/diagnosis.hpp"
-#include "alert/conclusion/conclusion.hpp"
-#include "alert/conclusion/lead.hpp"
 #include "alert/problem/present_problems.hpp"
+#include "alert/words/conclusion/conclusion.hpp"
+#include "alert/words/conclusion/lead.hpp"
 
 namespace etcdmon::alert {
 

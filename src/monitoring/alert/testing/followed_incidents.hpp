@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "alert/restored_alerts.hpp"
+#include "alert/problem/record/restored_alerts.hpp"
 
 namespace etcdmon::alert {
 

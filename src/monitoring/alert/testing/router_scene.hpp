@@ -10,8 +10,8 @@
 
 #include <fmt/format.h>
 
-#include "alert/engine.hpp"
-#include "alert/restored_alerts.hpp"
+#include "alert/engine/engine.hpp"
+#include "alert/problem/record/restored_alerts.hpp"
 #include "alert/routing/notification_router.hpp"
 
 namespace etcdmon::alert {

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "alert/end_evidence.hpp"
-#include "alert/engine.hpp"
+#include "alert/engine/end_evidence.hpp"
+#include "alert/engine/engine.hpp"
 #include "alert/testing/concluded.hpp"
 #include "model/service.hpp"
 #include "model/testing/states.hpp"

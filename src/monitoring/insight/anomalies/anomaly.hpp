@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "alert/rule.hpp"
+#include "alert/rules/rule.hpp"
 #include "base/clock.hpp"
 #include "base/ids.hpp"
 #include "insight/anomalies/watched_metric.hpp"

@@ -8,8 +8,8 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "alert/headline/names.hpp"
-#include "alert/rule.hpp"
+#include "alert/rules/rule.hpp"
+#include "alert/words/headline/names.hpp"
 #include "base/rfc3339.hpp"
 #include "insight/explain/occurrences.hpp"
 #include "insight/recorded_problems.hpp"

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "alert/cause/explains.hpp"
+#include "alert/rules/explains.hpp"
 #include "alert/rules/reported.hpp"
 #include "base/units.hpp"
 #include "insight/explain/occurrences.hpp"

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "alert/cause/observations.hpp"
-#include "alert/headline/problem.hpp"
+#include "alert/problem/problem.hpp"
 #include "base/clock.hpp"
 #include "insight/incident/failures.hpp"
 #include "model/diagnosis.hpp"

@@ -4,7 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "alert/headline/failed_requests.hpp"
+#include "alert/problem/failed_requests.hpp"
 #include "base/moment.hpp"
 #include "base/rfc3339.hpp"
 

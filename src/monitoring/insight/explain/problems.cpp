@@ -8,10 +8,10 @@
 
 #include <fmt/format.h>
 
-#include "alert/cause/explains.hpp"
-#include "alert/headline/cause_problem.hpp"
-#include "alert/headline/failed_requests.hpp"
-#include "alert/headline/recorded_order.hpp"
+#include "alert/problem/cause_problem.hpp"
+#include "alert/problem/failed_requests.hpp"
+#include "alert/problem/recorded_order.hpp"
+#include "alert/rules/explains.hpp"
 #include "base/units.hpp"
 #include "insight/explain/occurrences.hpp"
 #include "model/texts.hpp"

@@ -5,8 +5,8 @@
 #include <chrono>
 #include <utility>
 
-#include "alert/headline/problem.hpp"
-#include "alert/rule.hpp"
+#include "alert/problem/problem.hpp"
+#include "alert/rules/rule.hpp"
 #include "insight/incident/timeline.hpp"
 #include "insight/incident/times.hpp"
 

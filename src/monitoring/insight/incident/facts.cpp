@@ -7,11 +7,11 @@
 
 #include <fmt/format.h>
 
-#include "alert/cause/explains.hpp"
-#include "alert/headline/failed_requests.hpp"
-#include "alert/headline/headline.hpp"
-#include "alert/headline/names.hpp"
+#include "alert/problem/failed_requests.hpp"
+#include "alert/rules/explains.hpp"
 #include "alert/rules/prefix_growth.hpp"
+#include "alert/words/headline/headline.hpp"
+#include "alert/words/headline/names.hpp"
 #include "insight/incident/times.hpp"
 #include "insight/recorded_problems.hpp"
 #include "model/texts.hpp"

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "alert/headline/problem.hpp"
+#include "alert/problem/problem.hpp"
 #include "base/clock.hpp"
 #include "insight/incident/failures.hpp"
 #include "insight/incident/timeline.hpp"

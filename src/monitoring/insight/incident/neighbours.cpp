@@ -5,7 +5,7 @@
 #include <iterator>
 #include <string_view>
 
-#include "alert/headline/problem.hpp"
+#include "alert/problem/problem.hpp"
 #include "insight/incident/timeline.hpp"
 #include "insight/incident/times.hpp"
 #include "store/recorded_causes.hpp"

@@ -4,9 +4,9 @@
 #include <chrono>
 #include <iterator>
 
-#include "alert/cause/explains.hpp"
-#include "alert/engine_state.hpp"
-#include "alert/headline/headline.hpp"
+#include "alert/engine/engine_state.hpp"
+#include "alert/rules/explains.hpp"
+#include "alert/words/headline/headline.hpp"
 
 namespace etcdmon::insight {
 

@@ -9,8 +9,8 @@
 
 #include <fmt/format.h>
 
-#include "alert/headline/headline.hpp"
-#include "alert/headline/problem.hpp"
+#include "alert/problem/problem.hpp"
+#include "alert/words/headline/headline.hpp"
 #include "base/units.hpp"
 #include "insight/incident/deliveries.hpp"
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "alert/cause/explains.hpp"
-#include "alert/headline/headline.hpp"
+#include "alert/rules/explains.hpp"
+#include "alert/words/headline/headline.hpp"
 
 namespace etcdmon::insight {
 

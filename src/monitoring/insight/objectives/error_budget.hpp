@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "alert/rule.hpp"
+#include "alert/rules/rule.hpp"
 #include "insight/objectives/service_level.hpp"
 #include "insight/objectives/settings.hpp"
 #include "model/verdict.hpp"

@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "alert/cause/explains.hpp"
+#include "alert/rules/explains.hpp"
 #include "alert/rules/reported.hpp"
 
 namespace etcdmon::insight {

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "alert/headline/problem.hpp"
+#include "alert/problem/problem.hpp"
 #include "base/units.hpp"
 #include "insight/report/formats.hpp"
 #include "model/texts.hpp"

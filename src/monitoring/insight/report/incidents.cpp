@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "alert/headline/incident_summary.hpp"
+#include "alert/words/headline/incident_summary.hpp"
 #include "insight/incident/times.hpp"
 #include "insight/report/parts.hpp"
 #include "model/texts.hpp"

@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "alert/routing/monitor_routes.hpp"
-#include "alert/rule.hpp"
 #include "alert/rules/about_monitor.hpp"
+#include "alert/rules/rule.hpp"
 #include "base/rfc3339.hpp"
 #include "notify/sending/alert_records.hpp"
 #include "notify/sending/released_groups.hpp"

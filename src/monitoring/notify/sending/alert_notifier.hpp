@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "alert/restored_alerts.hpp"
+#include "alert/problem/record/restored_alerts.hpp"
 #include "alert/routing/notification_router.hpp"
 #include "async/event.hpp"
 #include "base/clock.hpp"

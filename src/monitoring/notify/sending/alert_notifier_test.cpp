@@ -6,8 +6,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "alert/headline/incident_summary.hpp"
 #include "alert/testing/scene.hpp"
+#include "alert/words/headline/incident_summary.hpp"
 #include "async/task_scope.hpp"
 #include "async/testing/run.hpp"
 #include "notify/sending/alert_records.hpp"

@@ -2,7 +2,7 @@
 // state.db.
 #pragma once
 
-#include "alert/incident/incident_record.hpp"
+#include "alert/problem/incident/incident_record.hpp"
 #include "alert/routing/silence.hpp"
 #include "base/result.hpp"
 #include "model/alert.hpp"

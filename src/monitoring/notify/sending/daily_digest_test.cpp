@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "alert/engine_state.hpp"
+#include "alert/engine/engine_state.hpp"
 #include "base/rfc3339.hpp"
 #include "base/testing/patterns.hpp"
 

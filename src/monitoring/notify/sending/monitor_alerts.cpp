@@ -5,9 +5,9 @@
 
 #include <fmt/format.h>
 
-#include "alert/advice/own_command.hpp"
 #include "alert/routing/monitor_routes.hpp"
 #include "alert/rules/about_monitor.hpp"
+#include "alert/words/advice/own_command.hpp"
 #include "base/shell_word.hpp"
 #include "base/units.hpp"
 #include "model/texts.hpp"

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "alert/engine.hpp"
+#include "alert/engine/engine.hpp"
 #include "base/clock.hpp"
 #include "notify/delivery_worker.hpp"
 #include "notify/sending/alert_notifier.hpp"

@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "alert/advice/own_command.hpp"
 #include "alert/rules/about_monitor.hpp"
+#include "alert/words/advice/own_command.hpp"
 #include "notify/registry.hpp"
 
 namespace etcdmon::notify {

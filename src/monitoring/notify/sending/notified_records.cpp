@@ -9,7 +9,7 @@
 
 #include <fmt/format.h>
 
-#include "alert/rule.hpp"
+#include "alert/rules/rule.hpp"
 #include "notify/detail/json_text.hpp"
 #include "notify/sending/released_groups.hpp"
 #include "notify/sending/stored_times.hpp"

@@ -5,7 +5,7 @@
 #include <sstream>
 #include <utility>
 
-#include "alert/engine_state.hpp"
+#include "alert/engine/engine_state.hpp"
 #include "alert/rules/about_monitor.hpp"
 #include "alert/rules/reported.hpp"
 #include "base/rfc3339.hpp"

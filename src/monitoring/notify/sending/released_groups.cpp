@@ -8,7 +8,7 @@
 #include <tuple>
 
 #include "alert/routing/pages.hpp"
-#include "alert/rule.hpp"
+#include "alert/rules/rule.hpp"
 #include "model/keyless_causes.hpp"
 #include "notify/detail/json_text.hpp"
 #include "notify/sending/stored_times.hpp"

@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "alert/restored_alerts.hpp"
+#include "alert/problem/record/restored_alerts.hpp"
 
 namespace etcdmon::notify {
 

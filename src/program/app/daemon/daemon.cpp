@@ -8,8 +8,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "alert/advice/own_command.hpp"
 #include "alert/rules/about_monitor.hpp"
+#include "alert/words/advice/own_command.hpp"
 #include "api/api_server.hpp"
 #include "app/daemon/backups.hpp"
 #include "app/daemon/benchmarks.hpp"

@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "alert/advice/own_command.hpp"
 #include "alert/rules/reported.hpp"
+#include "alert/words/advice/own_command.hpp"
 #include "app/daemon/backups.hpp"
 #include "app/daemon/cluster_access.hpp"
 #include "app/daemon/event_publisher.hpp"

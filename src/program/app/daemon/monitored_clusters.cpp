@@ -4,9 +4,9 @@
 #include <chrono>
 #include <utility>
 
-#include "alert/advice/facts.hpp"
-#include "alert/advice/own_command.hpp"
+#include "alert/cause/facts.hpp"
 #include "alert/rules/about_monitor.hpp"
+#include "alert/words/advice/own_command.hpp"
 #include "app/cluster_options.hpp"
 #include "app/daemon/overload.hpp"
 #include "app/notifications.hpp"

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "alert/rule_input.hpp"
+#include "alert/rules/rule_input.hpp"
 #include "collect/pace.hpp"
 
 namespace etcdmon::app {

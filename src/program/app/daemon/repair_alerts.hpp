@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "alert/rule_input.hpp"
+#include "alert/rules/rule_input.hpp"
 #include "model/advice.hpp"
 #include "repair/plan.hpp"
 #include "repair/readiness.hpp"

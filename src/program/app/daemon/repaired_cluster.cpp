@@ -8,8 +8,8 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "alert/rule.hpp"
 #include "alert/rules/reported.hpp"
+#include "alert/rules/rule.hpp"
 #include "app/cluster_options.hpp"
 #include "app/daemon/backups.hpp"
 #include "app/daemon/cluster_access.hpp"

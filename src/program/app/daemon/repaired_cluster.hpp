@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "alert/advice/facts.hpp"
+#include "alert/cause/facts.hpp"
 #include "app/daemon/repairs.hpp"
 #include "prefixes/filling.hpp"
 #include "repair/repair_loop.hpp"

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "alert/runbooks.hpp"
+#include "alert/words/runbooks/runbooks.hpp"
 #include "cli/output/style.hpp"
 #include "promql/label_matcher.hpp"
 

@@ -9,11 +9,11 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
-#include "alert/rule.hpp"
-#include "alert/rule_tables.hpp"
-#include "alert/runbooks.hpp"
-#include "alert/scenario/run.hpp"
-#include "alert/scenario/test_file.hpp"
+#include "alert/rules/rule.hpp"
+#include "alert/rules/scenario/run.hpp"
+#include "alert/rules/scenario/test_file.hpp"
+#include "alert/words/runbooks/rule_tables.hpp"
+#include "alert/words/runbooks/runbooks.hpp"
 #include "app/named_files.hpp"
 #include "base/units.hpp"
 #include "cli/alerts/scenario/built_in_rules.hpp"

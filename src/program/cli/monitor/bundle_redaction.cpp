@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "alert/rule.hpp"
+#include "alert/rules/rule.hpp"
 #include "app/settings.hpp"
 #include "base/rfc3339.hpp"
 #include "cli/monitor/bundle.hpp"

@@ -11,7 +11,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "alert/rules/distance.hpp"
+#include "alert/rules/built_in/distance.hpp"
 #include "base/printable_text.hpp"
 #include "base/shell_word.hpp"
 #include "cli/start/cluster_list.hpp"

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "alert/rule.hpp"
+#include "alert/rules/rule.hpp"
 #include "api/rest/common.hpp"
 #include "api/rest/pages.hpp"
 #include "base/printable_text.hpp"

@@ -5,7 +5,7 @@
 #include <iterator>
 #include <utility>
 
-#include "alert/headline/incident_summary.hpp"
+#include "alert/words/headline/incident_summary.hpp"
 #include "api/rest/alerts.hpp"
 #include "api/rest/common.hpp"
 #include "base/ascii_case.hpp"

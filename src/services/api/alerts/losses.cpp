@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "alert/data_loss.hpp"
+#include "alert/words/data_loss.hpp"
 #include "api/alerts/incidents.hpp"
 #include "api/detail/json_body.hpp"
 #include "api/http/cluster_parameter.hpp"

@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "alert/metric_limits.hpp"
+#include "alert/rules/metric_limits.hpp"
 #include "api/alerts/rules.hpp"
 #include "api/http/parameters.hpp"
 #include "base/json_writer.hpp"

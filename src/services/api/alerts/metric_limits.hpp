@@ -4,7 +4,7 @@
 #include <span>
 #include <string>
 
-#include "alert/rule.hpp"
+#include "alert/rules/rule.hpp"
 
 namespace etcdmon::api {
 

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "alert/maintenance/expected_alerts.hpp"
+#include "alert/problem/maintenance/expected_alerts.hpp"
 #include "alert/routing/route_preview.hpp"
 
 namespace etcdmon::api {

@@ -3,7 +3,7 @@
 #include <array>
 #include <chrono>
 
-#include "alert/user_rule.hpp"
+#include "alert/rules/user/user_rule.hpp"
 #include "api/http/cluster_parameter.hpp"
 #include "api/http/parameters.hpp"
 #include "api/rest/alerts.hpp"

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "alert/engine.hpp"
+#include "alert/engine/engine.hpp"
 #include "api/http/http_router.hpp"
 #include "interfaces/view_source.hpp"
 

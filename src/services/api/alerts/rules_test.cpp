@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "alert/user_rule.hpp"
+#include "alert/rules/user/user_rule.hpp"
 #include "api/testing/answer.hpp"
 
 namespace etcdmon::api {

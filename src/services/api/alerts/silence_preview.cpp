@@ -5,7 +5,7 @@
 #include <map>
 #include <utility>
 
-#include "alert/engine_state.hpp"
+#include "alert/engine/engine_state.hpp"
 
 namespace etcdmon::api {
 

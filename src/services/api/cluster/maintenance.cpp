@@ -6,9 +6,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "alert/maintenance/expected_alerts.hpp"
-#include "alert/maintenance/overlap.hpp"
-#include "alert/maintenance/texts.hpp"
+#include "alert/problem/maintenance/expected_alerts.hpp"
+#include "alert/problem/maintenance/overlap.hpp"
+#include "alert/words/maintenance/texts.hpp"
 #include "api/alerts/silence_preview.hpp"
 #include "api/detail/json_body.hpp"
 #include "api/http/cluster_parameter.hpp"

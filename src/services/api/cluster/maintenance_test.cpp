@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "alert/maintenance/progress.hpp"
+#include "alert/problem/maintenance/progress.hpp"
 #include "api/testing/alert_service.hpp"
 #include "api/testing/answer.hpp"
 #include "api/testing/callers.hpp"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string>
 
-#include "alert/runbooks.hpp"
+#include "alert/words/runbooks/runbooks.hpp"
 #include "api/http/gzip.hpp"
 #include "api/http/html_page.hpp"
 #include "api/http/parameters.hpp"

@@ -7,9 +7,9 @@
 
 #include <fmt/format.h>
 
-#include "alert/advice/clients.hpp"
-#include "alert/cause/explains.hpp"
-#include "alert/headline/headline.hpp"
+#include "alert/rules/explains.hpp"
+#include "alert/words/advice/clients.hpp"
+#include "alert/words/headline/headline.hpp"
 #include "api/http/parameters.hpp"
 #include "api/rest/common.hpp"
 #include "api/rest/pages.hpp"

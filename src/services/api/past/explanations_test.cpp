@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "alert/headline/problem.hpp"
+#include "alert/problem/problem.hpp"
 #include "api/testing/alert_service.hpp"
 #include "api/testing/answer.hpp"
 #include "api/testing/contract.hpp"

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "alert/headline/headline.hpp"
-#include "alert/maintenance/expected_alerts.hpp"
+#include "alert/problem/maintenance/expected_alerts.hpp"
+#include "alert/words/headline/headline.hpp"
 #include "api/rest/common.hpp"
 #include "api/rest/pages.hpp"
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "alert/rule.hpp"
+#include "alert/rules/rule.hpp"
 #include "base/json_writer.hpp"
 #include "model/cluster_view.hpp"
 #include "model/conclusion.hpp"

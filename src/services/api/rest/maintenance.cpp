@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "alert/maintenance/expected_alerts.hpp"
-#include "alert/maintenance/texts.hpp"
+#include "alert/problem/maintenance/expected_alerts.hpp"
+#include "alert/words/maintenance/texts.hpp"
 #include "api/rest/common.hpp"
 
 namespace etcdmon::api::rest {

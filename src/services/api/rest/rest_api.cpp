@@ -8,8 +8,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "alert/advice/own_command.hpp"
-#include "alert/runbooks.hpp"
+#include "alert/words/advice/own_command.hpp"
+#include "alert/words/runbooks/runbooks.hpp"
 #include "api/http/caller.hpp"
 #include "api/http/parameters.hpp"
 #include "api/http/time_slice.hpp"

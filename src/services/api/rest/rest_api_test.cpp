@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "alert/rule.hpp"
+#include "alert/rules/rule.hpp"
 #include "api/rest/public_fields.hpp"
 #include "api/testing/answer.hpp"
 #include "api/testing/callers.hpp"

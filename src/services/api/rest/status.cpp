@@ -1,4 +1,4 @@
-#include "alert/rule.hpp"
+#include "alert/rules/rule.hpp"
 #include "api/rest/common.hpp"
 #include "api/rest/maintenance.hpp"
 #include "api/rest/pages.hpp"

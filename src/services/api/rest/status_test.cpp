@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "alert/headline/cause_problem.hpp"
+#include "alert/problem/cause_problem.hpp"
 #include "api/rest/alerts.hpp"
 #include "api/rest/common.hpp"
 #include "api/rest/pages.hpp"

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "alert/rule_input.hpp"
+#include "alert/rules/rule_input.hpp"
 #include "model/event.hpp"
 #include "prefixes/clients/lease_expiry.hpp"
 #include "prefixes/writes/tally.hpp"

@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "alert/rule_input.hpp"
+#include "alert/rules/rule_input.hpp"
 #include "base/units.hpp"
 #include "model/periods.hpp"
 #include "model/trends.hpp"

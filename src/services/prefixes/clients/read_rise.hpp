@@ -4,7 +4,7 @@
 #include <array>
 #include <optional>
 
-#include "alert/cause/risen_reads.hpp"
+#include "alert/rules/risen_reads.hpp"
 #include "model/cluster_view.hpp"
 
 namespace etcdmon::prefixes {

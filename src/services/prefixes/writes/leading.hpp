@@ -7,7 +7,7 @@
 #include <span>
 #include <string>
 
-#include "alert/cause/leading_writes.hpp"
+#include "alert/rules/leading_writes.hpp"
 #include "alert/rules/prefix_growth.hpp"
 #include "prefixes/writes/period.hpp"
 

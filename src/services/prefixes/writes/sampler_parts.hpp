@@ -6,9 +6,9 @@
 #include <optional>
 #include <string>
 
-#include "alert/cause/leading_writes.hpp"
-#include "alert/cause/risen_reads.hpp"
-#include "alert/rule_input.hpp"
+#include "alert/rules/leading_writes.hpp"
+#include "alert/rules/risen_reads.hpp"
+#include "alert/rules/rule_input.hpp"
 #include "etcd/watch_observer.hpp"
 #include "interfaces/connection_source.hpp"
 #include "interfaces/view_source.hpp"

@@ -4,8 +4,8 @@
 #include <chrono>
 #include <utility>
 
-#include "alert/advice/facts.hpp"
-#include "alert/basis.hpp"
+#include "alert/cause/facts.hpp"
+#include "alert/engine/basis.hpp"
 #include "prefixes/filling.hpp"
 #include "prefixes/writes/leading.hpp"
 

@@ -9,8 +9,8 @@
 
 #include <fmt/format.h>
 
-#include "alert/advice/clients.hpp"
-#include "alert/advice/steps.hpp"
+#include "alert/words/advice/clients.hpp"
+#include "alert/words/advice/steps.hpp"
 #include "base/json_writer.hpp"
 #include "base/key_prefix.hpp"
 #include "base/units.hpp"

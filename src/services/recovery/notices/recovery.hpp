@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "alert/rule_input.hpp"
+#include "alert/rules/rule_input.hpp"
 #include "backup/changes/status.hpp"
 #include "backup/record.hpp"
 #include "backup/settings.hpp"

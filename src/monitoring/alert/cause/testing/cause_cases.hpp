@@ -7,9 +7,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "alert/cause/circumstances.hpp"
 #include "alert/cause/observations.hpp"
 #include "alert/cause/testing/timed_scene.hpp"
+#include "alert/rules/circumstances.hpp"
 #include "model/testing/states.hpp"
 #include "model/trends.hpp"
 

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "alert/scenario/run.hpp"
+#include "alert/rules/scenario/run.hpp"
 
 namespace etcdmon::cli::scenario {
 

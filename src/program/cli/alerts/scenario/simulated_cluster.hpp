@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "alert/scenario/test_file.hpp"
+#include "alert/rules/scenario/test_file.hpp"
 #include "collect/scrape/member_metrics.hpp"
 #include "evaluation/input.hpp"
 #include "model/cluster_view.hpp"

@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "alert/advice/facts.hpp"
+#include "alert/cause/facts.hpp"
 #include "backup/jobs/verify.hpp"
 #include "backup/recent_backup.hpp"
 #include "backup/snapshot_directory.hpp"

@@ -1,2 +1,2 @@
 #include "alert/cause/diagnosis.hpp"   // expect: evaluation
-#include "alert/headline/ranking.hpp"  // expect: evaluation
+#include "alert/problem/ranking.hpp"  // expect: evaluation

@@ -1,4 +1,4 @@
-#include "alert/cause/explains.hpp"  // expect: records
+#include "alert/rules/explains.hpp"  // expect: records
 
 bool is_hidden(const Alert& cause, const Alert& effect) {
   return explains(cause, effect);  // expect: records

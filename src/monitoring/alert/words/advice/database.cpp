@@ -1,0 +1,445 @@
+// Next steps for databases that are full, fragmented, damaged or different, and for a prefix that
+// grows out of line.
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "alert/rules/rule.hpp"
+#include "alert/words/advice/steps.hpp"
+#include "base/key_argument.hpp"
+#include "base/printable_text.hpp"
+
+namespace etcdmon::alert {
+
+using model::Advice;
+
+namespace {
+
+constexpr std::string_view kSpaceTouches =
+    "the history, whose old revisions are lost; each member in turn is unavailable while it is "
+    "defragmented";
+
+// In revision mode, etcd reads "1h" as a number of revisions. It ignores flags if it has a file,
+// and refuses to start if a flag and a variable set the same option.
+constexpr std::string_view kAutoCompaction =
+    "`--auto-compaction-mode=periodic --auto-compaction-retention=1h` on every member (as "
+    "variables "
+    "or file keys if etcd uses those)";
+
+using Remedy = SpacePlan::Remedy;
+
+Members promoted_learners(const AdviceFacts& facts) {
+  return members_that(facts, [&facts](const AdvisedMember& member) {
+    return std::ranges::count(facts.space.promoted, member.id) > 0;
+  });
+}
+
+OwnCommand promote_command(const AdviceCase& about, const AdvisedMember& learner) {
+  return for_cluster(about, "ctl member promote " + to_hex(learner.id));
+}
+
+// `ctl` takes the leader last.
+OwnCommand defrag_command(const AdviceCase& about) {
+  const auto& facts = about.facts;
+  std::vector<std::string> remaining;
+  bool skips_voter = false;
+  for (const auto& member : facts.members) {
+    if (!member.state.responds()) continue;
+    if (facts.space.skips(member.id))
+      skips_voter |= member.voter;
+    else if (member.voter || std::ranges::count(facts.space.promoted, member.id) > 0)
+      remaining.push_back(member.url);
+  }
+  if (remaining.empty() || !skips_voter) return for_cluster(about, "ctl defrag --cluster");
+  return {"ctl defrag", endpoints_flag(remaining)};
+}
+
+Members absent_voters(const AdviceFacts& facts) {
+  return members_that(facts, [](const AdvisedMember& member) {
+    return member.voter && !member.runs && member.state.contact != model::Contact::kUntried;
+  });
+}
+
+bool may_defragment(const AdviceFacts& facts) {
+  return facts.has_quorum != false && absent_voters(facts).empty();
+}
+
+// The endpoints may lead to another cluster by the time the command is run.
+OwnCommand compact_command(const AdviceCase& about) {
+  auto command = fmt::format("ctl compaction --physical {}", about.revision);
+  if (const auto id = about.facts.cluster_id; !id.none()) command += " --cluster-id=" + to_hex(id);
+  return for_cluster(about, std::move(command));
+}
+
+// `snapshot save` overwrites its file, and the member may have lost its data before a second run.
+std::string file_of(std::string name) {
+  std::ranges::replace(name, '/', '_');
+  return shell_word("./" + name) + "-$(date +%s).db";
+}
+
+OwnCommand save_command(const AdvisedMember& member) {
+  return {"ctl snapshot save " + file_of(member.name), endpoints_flag({member.url})};
+}
+
+Advice compare_hashes(const AdviceCase& about, std::string text) {
+  return own_step(about, std::move(text), {for_cluster(about, "ctl endpoint hashkv -w table")},
+                  "nothing; reads the whole database once");
+}
+
+constexpr std::string_view kSaves = "nothing in etcd; writes files to the current directory";
+
+// `step`, followed by how to keep the database from filling up again.
+Advice with_prevention(Advice step, const AdviceFacts& facts, bool is_full) {
+  // Once most of the database is free space, no cause names the keys that have filled it.
+  if (facts.space.has_free_file && facts.filling.prefix.empty() &&
+      !facts.filling.last_writes.empty())
+    step.text += " " + facts.filling.last_writes;
+  // A compaction keeps them, so it would prevent nothing.
+  const bool has_live_keys = !facts.filling.prefix.empty() || facts.has_few_old_revisions;
+  // A pod ends by a write, but a binding by a deletion, which a full database still accepts.
+  if (facts.run_by->is_kubernetes && is_full) {
+    step.then =
+        "To stop an application that writes too much, save and delete its RoleBinding or "
+        "ClusterRoleBinding.";
+  } else if (facts.never_compacted && !has_live_keys && !facts.run_by->is_kubernetes &&
+             !facts.run_by->sets_auto_compaction) {
+    step.then = fmt::format("To prevent it, set {}.", kAutoCompaction);
+  } else if (step.touches.starts_with(kSpaceTouches)) {
+    step.then = is_full ? "If it soon fills up again, delete keys or raise `--quota-backend-bytes`."
+                        : "Then find out which client is writing so much.";
+  }
+  return step;
+}
+
+// Live keys take up most of the database, but what else it has may be enough to free.
+std::string name_live_keys(const AdviceFacts& facts) {
+  if (facts.filling.prefix.empty() || facts.space.has_free_file) return {};
+  return fmt::format(" If that does not free enough space, delete unneeded keys under {}.",
+                     printable_line(facts.filling.prefix));
+}
+
+// A sentence to begin with, if nothing is known about the keys: the monitor may not read them.
+std::string warn_of_live_keys(const AdviceFacts& facts) {
+  if (!facts.has_few_old_revisions || !facts.filling.last_writes.empty() ||
+      !facts.filling.prefix.empty() || facts.space.has_free_file || !facts.space.promoted.empty())
+    return {};
+  return "The database has few old revisions, so live keys may be filling it. In that case, these "
+         "commands free little space: first delete unneeded keys, or raise `--quota-backend-bytes` "
+         "on every member. ";
+}
+
+// Frees the space that a compaction and a defragmentation would not.
+Advice delete_keys(const AdviceCase& about, std::string_view then) {
+  const auto& filling = about.facts.filling;
+  auto part = about;
+  part.subject = filling.prefix;
+  auto advice = inspect_prefix(part);
+  advice.text = fmt::format(
+      "Compacting and defragmenting would free little space: {}, or raise "
+      "`--quota-backend-bytes` on every member.{}",
+      filling.prefix.empty() ? "find out which keys are no longer needed"
+                             : "delete unneeded keys under " + printable_line(filling.prefix),
+      then);
+  about.set_basis({"keys " + filling.prefix});
+  return after_cause(filling.text, std::move(advice));
+}
+
+Advice disarm_alarm(const AdviceCase& about, std::string text) {
+  return own_step(about, std::move(text), {for_cluster(about, "ctl alarm disarm")},
+                  "the alarms of the cluster");
+}
+
+// Empty without learners. Otherwise it begins with a space.
+std::string explain_promotion(const AdviceCase& about, const Members& learners) {
+  if (learners.empty()) return {};
+  return fmt::format(
+      " etcd cannot defragment a learner, so this also promotes {} to a voter. To keep a learner, "
+      "stop it and run `etcdutl defrag --data-dir={}` on its host instead.",
+      names_of(learners), shell_word(about.access.data_dir));
+}
+
+// The commands of the space plan.
+Advice reclaim_space(const AdviceCase& about, bool disarms) {
+  const auto& facts = about.facts;
+  about.set_basis({"old revisions " + facts.filling.last_written});
+  const bool compacts = facts.space.compacts;
+  const auto learners = promoted_learners(facts);
+  std::vector<OwnCommand> commands;
+  if (compacts && about.revision > 0) commands.push_back(compact_command(about));
+  for (const auto* const learner : learners) commands.push_back(promote_command(about, *learner));
+  commands.push_back(defrag_command(about));
+  if (disarms) commands.push_back(for_cluster(about, "ctl alarm disarm"));
+  auto text = fmt::format("{}{} one member at a time{}.{}{}", warn_of_live_keys(facts),
+                          !compacts ? "Defragment"
+                          : disarms ? "Discard the old revisions, defragment"
+                                    : "Discard the old revisions, and defragment",
+                          disarms ? ", and disarm the alarm" : "",
+                          explain_promotion(about, learners), name_live_keys(facts));
+  auto step = own_step(about, std::move(text), commands, kSpaceTouches);
+  if (!learners.empty()) step.touches += fmt::format("; {} becomes a voter", names_of(learners));
+  return step;
+}
+
+Advice empty_database(const AdviceCase& about) {
+  const auto& facts = about.facts;
+  if (facts.space.remedy == Remedy::kDisarm)
+    return disarm_alarm(about,
+                        "Disarm the alarm: the database is below its quota again, but etcd refuses "
+                        "writes until then.");
+  if (facts.space.remedy == Remedy::kLessData)
+    return delete_keys(about,
+                       " Then compact, defragment and disarm the alarm, as the runbook says.");
+  auto step = reclaim_space(about, true);
+  if (const auto missing = absent_voters(facts); !missing.empty())
+    step.text = fmt::format("Bring {} back first if you can. {}", names_of(missing), step.text);
+  return step;
+}
+
+Advice recover_space_by_hand(const AdviceCase& about) {
+  if (about.facts.has_quorum == false) return start_missing_voters(about);
+  if (about.facts.is_corruption_repaired) return find_corrupt_member(about);
+  if (about.facts.corrupt) {
+    return compare_hashes(about,
+                          "Do not disarm: CORRUPT is active too, and disarming clears both alarms. "
+                          "First find the member whose hash differs from the others.");
+  }
+  return with_prevention(empty_database(about), about.facts, true);
+}
+
+}  // namespace
+
+Advice free_space_and_disarm(const AdviceCase& about) {
+  const auto& facts = about.facts;
+  auto repair = facts.filling.repair;
+  // A repair does not delete keys.
+  if (!repair.command.empty() && facts.space.remedy != Remedy::kLessData)
+    return with_prevention(std::move(repair), facts, true);
+  auto advice = recover_space_by_hand(about);
+  if (!repair.text.empty() && repair.command.empty())
+    advice.text.insert(advice.instruction_at, repair.text + ' ');
+  return advice;
+}
+
+Advice free_space(const AdviceCase& about) {
+  if (!may_defragment(about.facts)) {
+    auto advice = start_missing_voters(about);
+    advice.text += " Defragment only when all members are healthy.";
+    return advice;
+  }
+  if (about.facts.space.remedy == Remedy::kLessData)
+    return delete_keys(about, " Find out which client is writing so much.");
+  return with_prevention(reclaim_space(about, false), about.facts, false);
+}
+
+std::optional<Advice> raise_quota(const AdviceCase& about, const model::Diagnosis& cause) {
+  // A restart needs the same redundancy as a defragmentation.
+  if (!may_defragment(about.facts) || about.facts.corrupt ||
+      !about.facts.filling.repair.command.empty())
+    return std::nullopt;
+  auto text = fmt::format("Set `--quota-backend-bytes` to the same value on {}, and restart it.",
+                          cause.member);
+  if (about.rule != "AlarmNospace") return Advice{.text = std::move(text)};
+  if (about.facts.space.remedy == Remedy::kDisarm) return std::nullopt;
+  return disarm_alarm(about, text + " Then disarm the alarm with this command.");
+}
+
+Advice find_corrupt_member(const AdviceCase& about) {
+  if (about.facts.is_corruption_repaired)
+    return disarm_alarm(about, "Disarm the alarm: all members have the same hash.");
+  const bool has_left =
+      !about.member.none() && !about.facts.members.empty() && member_in(about) == nullptr;
+  if (has_left) {
+    return with_fallback(about,
+                         compare_hashes(about, "Compare the hashes of the remaining members."),
+                         "If they are equal", "ctl alarm disarm");
+  }
+  auto step = compare_hashes(about,
+                             "Do not disarm the alarm yet. Find the member whose hash differs from "
+                             "the others, and replace it as the runbook says.");
+  if (!about.member.none()) return step;
+  // The alarm does not name the damaged member, which may have been replaced already.
+  return with_fallback(about, std::move(step), "If all hashes are equal", "ctl alarm disarm");
+}
+
+Advice compact_once(const AdviceCase& about) {
+  if (about.revision == 0) return start_missing_voters(about);
+  return own_step(
+      about,
+      about.facts.run_by->sets_auto_compaction
+          ? "Old revisions accumulate faster than auto-compaction deletes them. This command "
+            "deletes them now."
+          : fmt::format("Set {}. This command deletes the old revisions once.", kAutoCompaction),
+      {compact_command(about)}, "old revisions; watchers that are behind must relist");
+}
+
+Advice defragment_member(const AdviceCase& about) {
+  const auto* const member = member_in(about);
+  if (member == nullptr || !may_defragment(about.facts)) return free_space(about);
+  const OwnCommand defragment{"ctl defrag", endpoints_flag({member->url})};
+  if (!member->voter) {
+    return own_step(
+        about, fmt::format("Defragment {}.{}", member->name, explain_promotion(about, {member})),
+        {promote_command(about, *member), defragment},
+        fmt::format("{} only; it becomes a voter", member->name));
+  }
+  return own_step(
+      about,
+      fmt::format("Defragment {} during off-peak hours{}. It cannot serve clients during that "
+                  "time, and its disk needs free space for a copy of the data.",
+                  member->name,
+                  member->leader ? ", after the other members because it is the leader" : ""),
+      {defragment}, member->name + " only");
+}
+
+std::optional<Advice> copy_stopped_members(const AdviceCase& about) {
+  const auto stopped = members_that(about.facts, [](const AdvisedMember& member) {
+    return !member.runs && member.state.contact != model::Contact::kUntried;
+  });
+  if (!about.facts.protects_data() || stopped.empty()) return std::nullopt;
+  const bool is_one = stopped.size() == 1;
+  const auto* const evidence =
+      about.facts.loss_rule.empty() ? "The running members seem to have lost data. " : "";
+  return copy_data_on_hosts(
+      about, fmt::format("{}Do not start or replace {} yet: {} may have the only copy of the lost "
+                         "data, which the cluster would overwrite. First copy member/snap/db from "
+                         "{}.",
+                         evidence, names_of(stopped), is_one ? "it" : "they",
+                         is_one ? "its data directory" : "each data directory"));
+}
+
+std::optional<Advice> save_last_copy(const AdviceCase& about) {
+  using enum ProblemKind;
+  constexpr auto kAboutMembers = kinds::kLostMember | kNoQuorum | kFewerMembers | kRemovedMembers |
+                                 kUnusableEndpoint | kDifferentData | kCorruptAlarm |
+                                 kFullDatabase | kLag;
+  const auto& facts = about.facts;
+  const auto* const rule = find_rule(about.rule);
+  if (!facts.protects_data() || rule == nullptr ||
+      (about.rule != facts.loss_rule && !kAboutMembers.has(rule->problem)))
+    return std::nullopt;
+  if (auto copy = copy_stopped_members(about)) return copy;
+  const auto different = members_that(facts, [](const AdvisedMember& member) {
+    return member.has_other_data && member.state.responds();
+  });
+  if (different.empty()) return std::nullopt;
+  std::vector<OwnCommand> saves;
+  for (const auto* const member : different) saves.push_back(save_command(*member));
+  return own_step(about,
+                  fmt::format("Do not restart or replace {0} yet: the lost data may still be "
+                              "there. First save a snapshot of {0}.",
+                              names_of(different)),
+                  saves, kSaves);
+}
+
+Advice or_accept_loss(const AdviceCase& about, Advice step) {
+  if (about.rule != about.facts.loss_rule) return step;
+  return with_fallback(about, std::move(step), "To accept the loss instead",
+                       "incident accept-loss " + about.facts.loss_id);
+}
+
+Advice save_member_with_other_data(const AdviceCase& about) {
+  const auto* const member = member_in(about);
+  const auto& members = about.facts.members;
+  if (std::ranges::count_if(members, &AdvisedMember::has_other_data) > 1) {
+    std::string text =
+        "Do not replace a member or delete any data until a majority has the same hash.";
+    if (const auto missing = absent_voters(about.facts); !missing.empty())
+      text += fmt::format(" Bring {} back first if you can.", names_of(missing));
+    return compare_hashes(about, std::move(text));
+  }
+  const auto good = std::ranges::find_if(members, [member](const AdvisedMember& other) {
+    return &other != member && other.voter && other.state.responds();
+  });
+  // The alert of a member that turned out to be right continues for some minutes.
+  if (member == nullptr || !member->has_other_data || good == members.end()) {
+    return compare_hashes(about,
+                          "Find the member whose hash differs from the others. Do not restart "
+                          "anything or delete any data.");
+  }
+  return own_step(
+      about,
+      fmt::format("Keep clients away from {}, and do not restart it. Save snapshots of it "
+                  "and of {}, then replace it as the runbook says.",
+                  member->name, good->name),
+      {save_command(*member), save_command(*good)}, kSaves);
+}
+
+Advice save_both_leaders(const AdviceCase& about) {
+  const auto& members = about.facts.members;
+  std::vector<OwnCommand> lines;
+  for (const auto& member : members) {
+    if (member.claims_leadership || members.size() == 1) lines.push_back(save_command(member));
+  }
+  int cluster = 1;
+  for (auto rival : about.facts.rivals) {
+    // The other clusters may have a member with the same name.
+    rival.name += fmt::format("-cluster-{}", ++cluster);
+    lines.push_back(save_command(rival));
+  }
+  const auto* const leaders = lines.size() > 2 ? "all" : "both";
+  // A leader may not answer at this moment.
+  if (lines.empty()) lines.push_back(for_cluster(about, "ctl endpoint status -w table"));
+  auto text = fmt::format(
+      "Immediately stop all clients that write. Then save the data of {} leaders before you change "
+      "anything.",
+      leaders);
+  if (members.size() == 1 && !members.front().peer_urls.empty() &&
+      is_local_host(address_of(members.front().peer_urls.front()).host)) {
+    text =
+        "These servers never formed one cluster: each was first started on its own, for example by "
+        "its package, and etcd ignores `--initial-cluster` once it has data. Stop all clients that "
+        "write, and save the data of each server with this command. Then keep one server, and add "
+        "the others to it as the runbook says. If they are meant to be separate, monitor each as "
+        "its own cluster.";
+  }
+  return own_step(about, std::move(text), lines, kSaves);
+}
+
+Advice save_each_cluster(const AdviceCase& about) {
+  std::string text =
+      "If an address is wrong, correct it. Otherwise, do not move or delete any data yet: stop the "
+      "clients that write, and save a snapshot of each cluster. Then follow the runbook, and keep "
+      "the cluster that has your keys, even if it has fewer members.";
+  if (about.facts.clusters.empty()) return {.text = std::move(text)};
+  std::vector<OwnCommand> lines;
+  for (const auto& server : about.facts.clusters) lines.push_back(save_command(server));
+  return own_step(about, std::move(text), lines, kSaves);
+}
+
+Advice make_backup(const AdviceCase& about) {
+  const auto& members = about.facts.members;
+  const auto usable = [](const AdvisedMember& member) {
+    return member.voter && member.state.responds();
+  };
+  auto source = std::ranges::find_if(
+      members, [&usable](const AdvisedMember& member) { return usable(member) && !member.leader; });
+  if (source == members.end()) source = std::ranges::find_if(members, usable);
+  if (source == members.end()) return start_missing_voters(about);
+  return own_step(about, "Take a backup now, then find out why the scheduled one failed.",
+                  {save_command(*source)}, kSaves);
+}
+
+model::Advice inspect_prefix(const AdviceCase& about) {
+  return own_step(
+      about,
+      fmt::format("Find out which keys{} are growing, and stop the client that writes them. "
+                  "Deleting keys by hand can break the applications that use them.",
+                  about.subject.empty() ? "" : " under " + printable_line(about.subject)),
+      {for_cluster(about, "ctl du --depth=1 " + key_argument(about.subject))},
+      "nothing; reads these keys once");
+}
+
+model::Advice end_growth(const AdviceCase& about) {
+  const auto& facts = about.facts;
+  const auto keys = std::ranges::find(facts.growing, about.subject, &ReportedKeys::prefix);
+  if (keys == facts.growing.end()) return inspect_prefix(about);
+  auto step = keys->is_rewritten() ? compact_once(about) : inspect_prefix(about);
+  // Something else compacts this cluster, as the API server of Kubernetes does.
+  if (keys->is_rewritten() && about.revision > 0 &&
+      (!facts.never_compacted || facts.run_by->is_kubernetes))
+    step.text = "Compact now, then find out which client rewrites these keys so often.";
+  about.set_basis({keys->culprit});
+  return step;
+}
+
+}  // namespace etcdmon::alert
