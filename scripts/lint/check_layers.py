@@ -35,7 +35,7 @@ SYSTEM = re.compile(r"\.h$|^csignal$|^boost/(winapi|asio/(posix|windows))/")
 PLATFORM_CONDITION = re.compile(r"^\s*#\s*(el)?if.*\b(_*(WIN\d|MINGW|MSC_|APPLE|MACH_|linux|unix|GLIBC|LIBCPP)|BOOST_\w*(WINDOWS|OS_))")
 
 DECIDES = re.compile(
-    r"^alert/(cause/(diagnosis|searches)|problem/(ranking|present_problems|incident/incident_cause|record/(course|relations))"
+    r"^alert/(cause/(diagnosis|searches)|problem/(ranking|present_problems|incident/incident_cause|record/(phases|relations))"
     r"|words/(headline/ranked_view|conclusion/\w+))\.hpp$"
 )
 JUDGES_PROBLEMS = re.compile(
@@ -111,7 +111,7 @@ def check_incidents(path: Path, number: int, line: str) -> List[Finding]:
     """Incidents group problems, and must not decide again when one begins or ends."""
     is_source = path.parts[-3:-1] == ("problem", "incident") and not path.name.endswith("_test.cpp")
     found = TIMES_OF_ALERTS.search(line.split("//")[0]) if is_source else None
-    return [Finding(path, number, "records", f"{found.group(0)} is for the ProblemBook: read the Course")] if found else []
+    return [Finding(path, number, "records", f"{found.group(0)} is for the ProblemBook: read the ProblemChange")] if found else []
 
 
 def check_file(root: Path, path: Path, layers: Dict[str, LayerLine]) -> List[Finding]:

@@ -93,10 +93,10 @@ class PairedMonitor final : private Clock {
     for (const auto& message : change.notifications) {
       const auto& first = message.alerts.front();
       if (first.resolved || first.severity == model::Severity::kInfo) continue;
-      const auto& basis = evaluator_.state.engine.state().at(first.id).basis;
-      const bool names_cause = !basis.text.empty() && !basis.is_tentative;
-      if (names_cause) account_.answers.insert(basis.text);
-      account_.news.insert(names_cause ? basis.text : first.rule + ' ' + first.subject);
+      const auto& step_key = evaluator_.state.engine.state().at(first.id).step_key;
+      const bool names_cause = !step_key.text.empty() && !step_key.is_tentative;
+      if (names_cause) account_.answers.insert(step_key.text);
+      account_.news.insert(names_cause ? step_key.text : first.rule + ' ' + first.subject);
     }
   }
 

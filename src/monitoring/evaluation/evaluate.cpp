@@ -94,8 +94,8 @@ void join_incidents(State& state, const ClusterView& view,
     incidents.note_outage(view.cluster, {*since, now.wall});
   for (const auto& leases : expired_leases)
     incidents.add_expired_leases(view.cluster, leases.count, leases.since);
-  const auto courses = state.problems.follow(events.alerts, state.engine.state(), now);
-  state.engine.set_incidents(incidents.step(courses, events.alerts, now));
+  const auto changes = state.problems.follow(events.alerts, state.engine.state(), now);
+  state.engine.set_incidents(incidents.step(changes, events.alerts, now));
 }
 
 void explain_incidents(State& state, Events& events) {
@@ -221,8 +221,8 @@ Evaluation evaluate(State state, Input input, const alert::Thresholds& threshold
 Events end_all(State& state, Now now) {
   Events events{.alerts = state.engine.end_all(now)};
   if (state.incidents) {
-    const auto courses = state.problems.follow(events.alerts, state.engine.state(), now);
-    state.incidents->step(courses, events.alerts, now);
+    const auto changes = state.problems.follow(events.alerts, state.engine.state(), now);
+    state.incidents->step(changes, events.alerts, now);
   }
   state.causes.end_all(state.published->cluster, events.cluster);
   events.open_causes = state.causes.take_unsaved(now.steady);

@@ -5,7 +5,7 @@
 #include <ranges>
 #include <utility>
 
-#include "alert/engine/basis.hpp"
+#include "alert/engine/step_key.hpp"
 #include "prefixes/writes/leading.hpp"
 
 namespace etcdmon::prefixes {
@@ -38,7 +38,7 @@ bool is_same_culprit(const alert::RapidGrowth& one, const alert::RapidGrowth& ot
     return a.empty() || b.empty() || a == b;
   };
   return one.prefix.empty() == other.prefix.empty() &&
-         alert::Basis{one.prefix}.agrees_with(other.prefix) &&
+         alert::StepKey{one.prefix}.agrees_with(other.prefix) &&
          agree(one.name_space, other.name_space) && agree(one.writer, other.writer);
 }
 

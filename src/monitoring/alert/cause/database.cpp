@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "alert/engine/basis.hpp"
+#include "alert/engine/step_key.hpp"
 #include "alert/rules/measurements.hpp"
 #include "alert/rules/prefix_growth.hpp"
 #include "base/printable_text.hpp"
@@ -151,7 +151,7 @@ Diagnosis find_database_growth(const Measurements& cluster,
   if (growing != known.growing.end()) {
     const auto group = group_title(growing->prefix);
     // The writes of a longer time may still be led by an earlier storm.
-    const bool are_same_keys = Basis{group}.agrees_with(writes.group);
+    const bool are_same_keys = StepKey{group}.agrees_with(writes.group);
     return database_cause(growing->culprit,
                           fmt::format("{} {} are filling the database.",
                                       growing->is_rewritten() ? "Old revisions of" : "Writes to",

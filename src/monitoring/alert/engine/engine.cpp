@@ -391,8 +391,8 @@ void Engine::measure(Slot& slot, Now now, const RuleInput& input, Events& events
     if (known == nullptr && rule.values.not_while_busy && is_busy(input, reading)) continue;
     if (!present && has_ended(slot.active, known, reading, now)) continue;
     // The text about a member depends on the value only, so it is rewritten only with a new value.
-    // But a doubt may have replaced it, and a forecast ends when the database is full, even if its
-    // size has not changed.
+    // But the text of an obstacle may have replaced it, and a forecast ends when the database is
+    // full, even if its size has not changed.
     const bool is_full = rule.problem == ProblemKind::kLittleSpace &&
                          input.assessment.has_verdict(model::Check::kAlarmNospace);
     const bool is_same = known != nullptr && known->alert.evidence == model::Evidence::kFound &&

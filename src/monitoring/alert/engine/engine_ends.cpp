@@ -55,10 +55,10 @@ void note_cleared(AlertRecord& record, Now now) {
   if (record.unobserved_since) alert.is_end_unobserved = true;
 }
 
-// How long a rule has to find its problem again after a doubt. A member that is busy for a moment
-// hides nothing.
-Duration time_after_doubt(const Alert& alert, Duration keep, const model::Assessment& assessment,
-                          Now now) {
+// How long a rule has to find its problem again after an obstacle. A member that is busy for a
+// moment hides nothing.
+Duration time_after_obstacle(const Alert& alert, Duration keep, const model::Assessment& assessment,
+                             Now now) {
   constexpr std::chrono::seconds kMoment{10};
   const auto* const member = assessment.find_member(alert.subject);
   const bool is_brief = member != nullptr &&
@@ -83,9 +83,9 @@ bool continues_elsewhere(const Alert& alert, const Rule& rule,
          !member->state.responds() && member->healthy == false;
 }
 
-void note_missing(AlertRecord& record, const Rule& rule, bool is_in_doubt,
+void note_missing(AlertRecord& record, const Rule& rule, bool has_obstacle,
                   const model::Assessment& assessment, Now now) {
-  if (is_in_doubt && continues_elsewhere(record.alert, rule, assessment)) {
+  if (has_obstacle && continues_elsewhere(record.alert, rule, assessment)) {
     record.last_true = now.steady;
     record.alert.cleared_at.reset();
     record.unobserved_since.reset();
@@ -124,13 +124,14 @@ bool Engine::may_continue(AlertRecord& record, const Slot& slot, const RuleInput
   if (slot.active.user) return false;
   auto& alert = record.alert;
   const auto obstacle = end_evidence(alert, {input.seen, input.members, input.assessment}).obstacle;
-  const bool is_in_doubt = obstacle != Obstacle::kNone;
-  if (is_in_doubt)
+  const bool has_obstacle = obstacle != Obstacle::kNone;
+  if (has_obstacle)
     alert.evidence = obstacle == Obstacle::kUnobserved ? Evidence::kAssumed : Evidence::kHidden;
   // An end that was seen before still counts.
   if (alert.evidence == Evidence::kAssumed) record.last_true = input.seen.at.steady;
   if (alert.evidence == Evidence::kHidden) {
-    auto text = is_in_doubt ? hidden_text(alert, obstacle) : ending_text(alert.rule, alert.subject);
+    auto text =
+        has_obstacle ? hidden_text(alert, obstacle) : ending_text(alert.rule, alert.subject);
     if (alert.summary != text) {
       alert.summary = std::move(text);
       alert.summary_after_outage.clear();
@@ -138,7 +139,7 @@ bool Engine::may_continue(AlertRecord& record, const Slot& slot, const RuleInput
       touch(record);
     }
   }
-  return is_in_doubt;
+  return has_obstacle;
 }
 
 // Whether an alert that explains this one is about to fire. Reads through a member with a slow disk
@@ -190,7 +191,7 @@ void Engine::resolve_missing(Slot& slot, Now now, const RuleInput& input, Events
   std::vector<std::string> ended;
   std::erase_if(slot.records, [&](AlertRecord* record) {
     auto& alert = record->alert;
-    // A doubt also moves `last_found`, and one observation may be evaluated twice.
+    // An obstacle also moves `last_found`, and one observation may be evaluated twice.
     if (record->last_found == now.steady && record->held_since[0] != AlertRecord::kNotHeld) {
       // Values that cover minutes may exceed the limit although the last minute did not.
       alert.evidence = record->last_true < now.steady ? Evidence::kEnding : Evidence::kFound;
@@ -214,11 +215,11 @@ void Engine::resolve_missing(Slot& slot, Now now, const RuleInput& input, Events
     if (unread) keep = std::max<std::chrono::seconds>(keep, kUnread);
     if (firing && !slot.active.user && has_left(alert, input.seen))
       keep = std::min(keep, kAfterRemoval);
-    const bool is_in_doubt = firing && may_continue(*record, slot, input);
+    const bool has_obstacle = firing && may_continue(*record, slot, input);
     if (alert.evidence != Evidence::kAssumed)
-      note_missing(*record, *slot.active.rule, is_in_doubt, input.assessment, now);
-    if (is_in_doubt) {
-      const auto left = time_after_doubt(alert, keep, input.assessment, now);
+      note_missing(*record, *slot.active.rule, has_obstacle, input.assessment, now);
+    if (has_obstacle) {
+      const auto left = time_after_obstacle(alert, keep, input.assessment, now);
       record->last_found = std::max<SteadyTime>(record->last_found, now.steady + left - keep);
       return false;
     }

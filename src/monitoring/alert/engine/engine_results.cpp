@@ -111,7 +111,7 @@ void Engine::renew_advice(const RuleInput& input, Events& events) {
         const bool is_current =
             !changed && alert.evidence != model::Evidence::kEnding && !alert.next->text.empty();
         if (record->has_own_next || is_current) continue;
-        if (auto next = advice_.of(alert, record->basis); next != *alert.next) {
+        if (auto next = advice_.of(alert, record->step_key); next != *alert.next) {
           alert.next = std::move(next);
           touch(*record);
         }

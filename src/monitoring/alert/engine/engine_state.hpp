@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "alert/engine/basis.hpp"
+#include "alert/engine/step_key.hpp"
 #include "alert/rules/rule.hpp"
 #include "model/alert.hpp"
 #include "model/diagnosis.hpp"
@@ -37,7 +37,7 @@ struct AlertRecord {
   std::optional<Now> paused_until{};  ///< unless the problem that has returned was identified
   /// When the monitor stopped, unless the problem was seen after its restart.
   std::optional<WallTime> unobserved_since{};
-  Basis basis{};              ///< of the next step of `alert`
+  StepKey step_key{};         ///< of the next step of `alert`
   bool remembered = false;    ///< restored after a restart and not found since
   bool has_own_next = false;  ///< the last Finding had a next step
   model::AlertPtr shown;      ///< `alert` as it was last published; null: it has changed since

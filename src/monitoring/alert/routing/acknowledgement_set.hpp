@@ -7,8 +7,8 @@
 #include <string>
 #include <utility>
 
+#include "alert/routing/sent_problem.hpp"
 #include "alert/routing/silence.hpp"
-#include "alert/routing/told.hpp"
 
 namespace etcdmon::alert {
 

@@ -11,19 +11,19 @@ using model::Severity;
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-void set_basis(RouterScene& scene, const std::string& rule, const Basis& basis,
-               const std::string& subject = "infra1") {
-  scene.books.alerts.at(RouterScene::alert(rule, subject).id).basis = basis;
+void set_key(RouterScene& scene, const std::string& rule, const StepKey& step_key,
+             const std::string& subject = "infra1") {
+  scene.books.alerts.at(RouterScene::alert(rule, subject).id).step_key = step_key;
   scene.evaluate();
 }
 
 TEST(ChangedAnswer, IsNewsOnceItHasLasted) {
-  const Basis disk{"The disk of m1 is slow."};
-  const Basis cpu{"m1 is not getting enough CPU."};
-  const Basis unknown{"unknown", true};
+  const StepKey disk{"The disk of m1 is slow."};
+  const StepKey cpu{"m1 is not getting enough CPU."};
+  const StepKey unknown{"unknown", true};
   const struct {
     const char* name;
-    std::vector<Basis> bases;
+    std::vector<StepKey> bases;
     const char* sent;  ///< for each of them
     Duration lasts = 1min;
   } table[] = {
@@ -42,8 +42,8 @@ TEST(ChangedAnswer, IsNewsOnceItHasLasted) {
     RouterScene scene;
     scene.fire("HighLatency");
     std::string sent;
-    for (const auto& basis : row.bases) {
-      set_basis(scene, "HighLatency", basis);
+    for (const auto& step_key : row.bases) {
+      set_key(scene, "HighLatency", step_key);
       sent += scene.run(row.lasts).empty() ? 'n' : 'y';
     }
     EXPECT_EQ(sent, row.sent) << row.name;
@@ -55,7 +55,7 @@ TEST(ChangedAnswer, IsOneMessageForAllMembers) {
   for (const auto* cause : {"disk", "cpu"}) {
     for (const auto* member : {"infra1", "infra2"}) {
       scene.fire("HighLatency", member);
-      set_basis(scene, "HighLatency", {cause}, member);
+      set_key(scene, "HighLatency", {cause}, member);
     }
     EXPECT_THAT(scene.run(30s), testing::SizeIs(1)) << cause;
   }
@@ -68,12 +68,12 @@ TEST(ChangedAnswer, DoesNotWaitForTheDedupWindow) {
   for (const auto& [cause, is_sent] : {std::pair("keys /a/", false), {"keys /b/", true}}) {
     RouterScene scene;
     scene.fire("QuotaSteps");
-    set_basis(scene, "QuotaSteps", {"keys /a/"});
+    set_key(scene, "QuotaSteps", {"keys /a/"});
     (void)scene.run(1min);
     scene.resolve("QuotaSteps");
     (void)scene.run(1min);
     scene.fire("QuotaSteps");
-    set_basis(scene, "QuotaSteps", {cause});
+    set_key(scene, "QuotaSteps", {cause});
     EXPECT_EQ(!scene.run(1min).empty(), is_sent) << cause;
   }
 }
@@ -94,10 +94,10 @@ TEST(ChangedAnswer, IncludesAStormInANearlyFullDatabaseButNotInAFullOne) {
   for (const auto& [rule, is_sent] : {std::pair("QuotaSteps", true), {"AlarmNospace", false}}) {
     RouterScene scene;
     scene.fire(rule, "infra1", Severity::kCritical);
-    set_basis(scene, rule, {"keys /events/"});
+    set_key(scene, rule, {"keys /events/"});
     (void)scene.run(1min);
     scene.fire("PrefixGrowth", "/reports/");
-    set_basis(scene, "PrefixGrowth", {"/reports/ grows"}, "/reports/");
+    set_key(scene, "PrefixGrowth", {"/reports/ grows"}, "/reports/");
     EXPECT_EQ(!scene.run(1min).empty(), is_sent) << rule;
   }
 }

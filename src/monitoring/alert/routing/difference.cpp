@@ -5,8 +5,8 @@
 #include <set>
 #include <tuple>
 
+#include "alert/routing/after_message.hpp"
 #include "alert/routing/message.hpp"
-#include "alert/routing/next_told.hpp"
 
 namespace etcdmon::alert {
 
@@ -91,7 +91,7 @@ class Comparison {
     if (is_here) thread(told->incident).is_open = true;
     // It may have moved to this route, or to another incident.
     for (const auto& alert : problem.alerts) {
-      if (alert.reach != Reach::kHere) continue;
+      if (alert.placement != Placement::kHere) continue;
       thread(alert.report->incident.key).is_open = is_here = true;
     }
     if (!is_here) return;
@@ -109,7 +109,7 @@ class Comparison {
     std::vector<Item> items;
     for (const auto& problem : problems_) {
       for (const auto& alert : problem.alerts) {
-        if (alert.reach != Reach::kHere) continue;
+        if (alert.placement != Placement::kHere) continue;
         if (const auto& fades = alert.report->fades_until) timer_.waits_until(*fades);
         if (is_present({&problem, &alert}, policy_, now())) items.push_back({&problem, &alert});
       }
@@ -142,7 +142,7 @@ class Comparison {
   }
 
   bool is_listed(Item item) {
-    if (item.alert->reach != Reach::kHere) return false;
+    if (item.alert->placement != Placement::kHere) return false;
     if (!is_present(item, policy_, now())) return policy_.is_program() && is_known_alert(item);
     if (is_known_alert(item)) return true;
     if (policy_.is_pager()) return pages_.contains(item.report().incident.first_page());
@@ -172,7 +172,8 @@ class Comparison {
     own.is_listed = true;
     if (may_hold(item, policy_, now())) own.holding.push_back(&report);
     found_.listed.push_back(item);
-    if (!is_followed && found_.worse.empty() && (told == nullptr || told->belief != Belief::kEnded))
+    if (!is_followed && found_.worse.empty() &&
+        (told == nullptr || told->shown_as != ShownAs::kEnded))
       found_.updated.push_back(item);
     // What was not present when somebody acknowledged it has been reported as it is since.
     const auto& acknowledged = item.alert->acknowledged;
@@ -184,7 +185,7 @@ class Comparison {
 
   void find_ends(const RoutedProblem& problem) {
     const auto* const told = problem.told;
-    if (told == nullptr || told->belief == Belief::kListed) return;
+    if (told == nullptr || told->shown_as == ShownAs::kListed) return;
     for (const auto& shown : told->alerts) {
       const Item item{&problem, &problem.alert(shown.id)};
       const auto& report = item.report();
@@ -210,7 +211,7 @@ class Comparison {
     for (const auto& problem : problems_) {
       for (const auto& alert : problem.alerts) {
         const Item item{&problem, &alert};
-        if (alert.reach != Reach::kMuted || !is_known_alert(item) ||
+        if (alert.placement != Placement::kMuted || !is_known_alert(item) ||
             !problem.told->is_open_in(group()) || !is_present(item, policy_, now()))
           continue;
         const auto own = found_.ended_threads.find(thread_of(problem.told->incident, group()));
@@ -272,7 +273,7 @@ bool continues(Item ended, const Policy& policy, WallTime now) {
   const auto& problem = *ended.problem;
   return std::ranges::any_of(problem.alerts, [&](const RoutedAlert& other) {
     const bool counts =
-        other.reach >= Reach::kElsewhere || problem.told->find_open(other.id()) != nullptr;
+        other.placement >= Placement::kElsewhere || problem.told->find_open(other.id()) != nullptr;
     return counts && may_hold({&problem, &other}, policy, now) &&
            ended.report().is(&Relation::includes, *other.report);
   });

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "alert/routing/route.hpp"
-#include "alert/routing/told.hpp"
+#include "alert/routing/sent_problem.hpp"
 
 namespace etcdmon::alert {
 

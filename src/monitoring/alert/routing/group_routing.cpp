@@ -171,9 +171,10 @@ Policy GroupRouting::policy_for(const std::string& channel) const {
 
 // Of several routes to one channel, the first that is not muted takes the alert. An escalation
 // takes it in any case.
-Reach GroupRouting::reach_of(const Alert& alert, const Policy& policy, bool& is_alone) const {
-  auto reach = Reach::kNone;
-  if (alert.firing == nullptr) return reach;
+Placement GroupRouting::placement_of(const Alert& alert, const Policy& policy,
+                                     bool& is_alone) const {
+  auto placement = Placement::kNone;
+  if (alert.firing == nullptr) return placement;
   const bool is_escalation = policy.is_escalation_target && is_here(alert);
   for (const auto& group : alert.firing->groups) {
     const bool is_own = group == members_.group;
@@ -188,10 +189,10 @@ Reach GroupRouting::reach_of(const Alert& alert, const Policy& policy, bool& is_
     is_alone = takes_each && !policy.is_pager();
     if (!alert.is_muted && !(takes_each && alert.is_inhibited) &&
         muting_times(rules_.options, route, now_.wall).empty())
-      return is_own ? Reach::kHere : Reach::kElsewhere;
-    reach = Reach::kMuted;
+      return is_own ? Placement::kHere : Placement::kElsewhere;
+    placement = Placement::kMuted;
   }
-  return reach;
+  return placement;
 }
 
 std::vector<RoutedProblem> GroupRouting::problems_for(const Policy& policy) const {
@@ -215,7 +216,7 @@ std::vector<RoutedProblem> GroupRouting::problems_for(const Policy& policy) cons
       bool is_alone = false;
       RoutedAlert one{.report = alert.report,
                       .labels = &*own->labels,
-                      .reach = reach_of(alert, policy, is_alone),
+                      .placement = placement_of(alert, policy, is_alone),
                       .acknowledged = alert.acknowledged,
                       .was_muted = alert.report->phase == Phase::kEnding && was_muted(*own)};
       // An alert stays with what the channel was told, also if its route has changed.
@@ -224,7 +225,7 @@ std::vector<RoutedProblem> GroupRouting::problems_for(const Policy& policy) cons
       if (whole.told != nullptr && whole.told->find_open(own->id) != nullptr) is_alone = false;
       const auto add_to = [&one](RoutedProblem& problem, bool takes_it) {
         problem.alerts.push_back(one);
-        if (!takes_it) problem.alerts.back().reach = Reach::kNone;
+        if (!takes_it) problem.alerts.back().placement = Placement::kNone;
       };
       if (is_alone || told != nullptr)
         add_to(routed.emplace_back(RoutedProblem{whole.record, told, {}, true}), is_alone);

@@ -74,7 +74,7 @@ class GroupRouting {
   bool is_here(const Alert& alert) const;
   std::optional<SteadyTime> escalation_of(const Problem& problem, const Alert& alert) const;
   /// Also sets `is_alone`, if its route or the channel takes each alert by itself.
-  Reach reach_of(const Alert& alert, const Policy& policy, bool& is_alone) const;
+  Placement placement_of(const Alert& alert, const Policy& policy, bool& is_alone) const;
 
   const GroupIndex::Members& members_;
   const RoutingRules& rules_;

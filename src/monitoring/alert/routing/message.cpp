@@ -142,7 +142,7 @@ std::vector<Item> remaining_beside(Item end, const Reader& reader, WallTime now)
                            report.stage.impact > model::Impact::kNone;
       if (matters && report.phase == Phase::kPresent && report.stage.severity > Severity::kInfo &&
           !report.fades(now) && !report.is_cause_ending &&
-          (reader.known(problem) != nullptr || alert.reach < Reach::kElsewhere))
+          (reader.known(problem) != nullptr || alert.placement < Placement::kElsewhere))
         remaining.push_back({&problem, &alert});
     }
   }
@@ -251,7 +251,7 @@ void sort_worst_first(std::vector<Item>& items) {
   sort_by_rank(items, std::identity());
 }
 
-model::NotifiedAlert as_told(Item item, const Told* told, bool follows_outage) {
+model::NotifiedAlert as_told(Item item, const SentProblem* told, bool follows_outage) {
   auto alert = to_notified(item.report(), follows_outage);
   if (item.alert->labels != &*item.report().alert->labels) alert.labels = *item.alert->labels;
   if (told == nullptr) return alert;

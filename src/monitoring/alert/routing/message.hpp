@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "alert/routing/next_told.hpp"
+#include "alert/routing/after_message.hpp"
 #include "model/notification.hpp"
 
 namespace etcdmon::alert {
@@ -13,7 +13,7 @@ namespace etcdmon::alert {
 void sort_worst_first(std::vector<Item>& items);
 
 /// The alert as the channel knows it: with the page and the labels that `told` has.
-model::NotifiedAlert as_told(Item item, const Told* told, bool follows_outage = false);
+model::NotifiedAlert as_told(Item item, const SentProblem* told, bool follows_outage = false);
 
 /// `reader` has read the message. The result has no alerts if the channel takes none of them.
 model::Notification make_message(model::NotificationKind kind, const Differences& difference,

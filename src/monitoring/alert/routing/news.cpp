@@ -35,8 +35,8 @@ bool lingers(const RoutedProblem& cause, const Report& report, Timer& timer) {
           timer.waits_until(report.alert->cleared_at.value_or(timer.now().wall) + kFades));
 }
 
-void expect(const RoutedProblem& known, const Told& told, Impact most, Item item, Timer& timer,
-            Expectations& all) {
+void expect(const RoutedProblem& known, const SentProblem& told, Impact most, Item item,
+            Timer& timer, Expectations& all) {
   for (const auto& shown : told.alerts) {
     if (!shown.is_open() && told.is_known()) continue;
     const auto& report = *known.alert(shown.id).report;
@@ -50,7 +50,7 @@ void expect(const RoutedProblem& known, const Told& told, Impact most, Item item
 // A member that flaps, restarts or rejects new connections still serves some requests, so a reader
 // does not expect it to stay down. The exception is a message about this very absence, such as a
 // crash loop in which no start succeeds.
-bool stays_away(Item item, const Told& told) {
+bool stays_away(Item item, const SentProblem& told) {
   const auto& report = item.report();
   return report.stage.is_absent && std::ranges::none_of(told.alerts, [&](const ShownAlert& shown) {
            const bool covers_it = item.problem->alert(shown.id).report->phase == Phase::kPresent &&
@@ -103,7 +103,7 @@ model::Severity severity_given(Item item, const Reader& reader) {
 }
 
 // A diagnosis that keeps alternating between answers is sent twice for each.
-bool has_answer(const Told& told, const Basis& answer) {
+bool has_answer(const SentProblem& told, const StepKey& answer) {
   const auto agrees = [&answer](const std::string& sent) { return answer.agrees_with(sent); };
   return std::ranges::any_of(told.alerts, [&](const ShownAlert& shown) {
     const auto& sent = shown.answers;
@@ -167,7 +167,7 @@ std::optional<News> compare(Item item, const Reader& reader, const Policy& polic
 
 // Whoever repaired an outage has left its page. An outage that keeps returning rings once in each
 // `dedup_window`, unless an acknowledgement has silenced its page.
-bool has_returned(Item item, const Told& told, const Policy& policy, Timer& timer) {
+bool has_returned(Item item, const SentProblem& told, const Policy& policy, Timer& timer) {
   const auto& returned_at = item.problem->record->returned_at;
   const auto& page = told.page;
   if (page.key.empty() || !returned_at || *returned_at <= page.opened_at) return false;
@@ -179,11 +179,12 @@ bool has_returned(Item item, const Told& told, const Policy& policy, Timer& time
 
 // The same alert again, soon after its end, is news only if it lasts, applications notice it, or it
 // has another cause. A proposed repair waits for an answer, so it is news each time.
-bool waits_for_dedup_window(Item item, const Told& told, const Policy& policy, Timer& timer) {
+bool waits_for_dedup_window(Item item, const SentProblem& told, const Policy& policy,
+                            Timer& timer) {
   const auto& report = item.report();
   const auto before = std::ranges::find(told.alerts, item.alert->id(), &ShownAlert::id);
   const auto family = item.problem->record->key.family;
-  if (told.belief != Belief::kEnded || before == told.alerts.end() ||
+  if (told.shown_as != ShownAs::kEnded || before == told.alerts.end() ||
       family == ProblemKind::kProposedRepair || report.stage.impact == Impact::kWrongData ||
       report.impact_on_requests() > Impact::kNone || report.stage.severity > before->stage.severity)
     return false;
@@ -195,7 +196,7 @@ bool waits_for_dedup_window(Item item, const Told& told, const Policy& policy, T
 
 }  // namespace
 
-const Told* known_outage_of(Item item, const Reader& reader) {
+const SentProblem* known_outage_of(Item item, const Reader& reader) {
   for (const auto& relation : item.report().relations) {
     if (!relation.is_its_outage) continue;
     if (const auto* const told = reader.known(item.problem->record->cluster, relation.key))
@@ -218,7 +219,7 @@ std::optional<News> news_about(Item item, const Reader& reader, const Policy& po
 std::optional<SteadyTime> reminder_after(Item item, std::optional<Now> last, const Policy& policy,
                                          WallTime now) {
   const auto* const told = item.problem->told;
-  if (told == nullptr || !told->is_shown() || item.alert->reach != Reach::kHere ||
+  if (told == nullptr || !told->is_shown() || item.alert->placement != Placement::kHere ||
       item.alert->acknowledged || item.report().stage.severity == model::Severity::kInfo ||
       !is_present(item, policy, now))
     return std::nullopt;

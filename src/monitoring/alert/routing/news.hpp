@@ -47,7 +47,7 @@ class Timer {
 };
 
 /// What the reader knows of an outage that this problem can have caused; nullptr: nothing.
-const Told* known_outage_of(Item item, const Reader& reader);
+const SentProblem* known_outage_of(Item item, const Reader& reader);
 
 /// nullopt: the reader would learn nothing from this alert, or not yet.
 /// Precondition: its problem is present.

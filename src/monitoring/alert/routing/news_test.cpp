@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "alert/routing/next_told.hpp"
+#include "alert/routing/after_message.hpp"
 #include "alert/rules/rule.hpp"
 #include "alert/testing/router_scene.hpp"
 
@@ -46,7 +46,7 @@ class TwoAlerts {
     for (auto& record : records_) {
       auto& problem = problems.emplace_back(RoutedProblem{.record = &record});
       for (const auto& report : record.reports)
-        problem.alerts.push_back({&report, &*report.alert->labels, Reach::kHere});
+        problem.alerts.push_back({&report, &*report.alert->labels, Placement::kHere});
     }
   }
 

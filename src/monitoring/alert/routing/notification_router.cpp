@@ -37,7 +37,7 @@ ProblemPtr with_shown_reports(ProblemPtr record, const NotifiedProblem& before) 
   return record;
 }
 
-bool shows(const model::Notification& message, const ReaderId& reader, const Told& told) {
+bool shows(const model::Notification& message, const ReaderId& reader, const SentProblem& told) {
   return reader.channel == message.channel && told.at.wall == message.created_at &&
          std::ranges::any_of(told.alerts, [&message](const ShownAlert& shown) {
            return shown.group->key == message.group_key;

@@ -16,7 +16,7 @@ namespace {
 // The key with "-2" is the IncidentPlace::page of an emergency.
 constexpr int kFirstFurtherPage = 3;
 
-bool has_page(const Told* told) {
+bool has_page(const SentProblem* told) {
   return told != nullptr && told->is_known() && !told->page.key.empty();
 }
 
@@ -157,7 +157,7 @@ std::set<ProblemId> follow_destinations(NotifiedProblems& problems, const Routin
   std::set<ProblemId> changed;
   std::set<std::pair<std::string, std::string>> resolved;  // destinations and keys
   for (auto& [id, problem] : problems) {
-    std::map<ReaderId, Told> misplaced;
+    std::map<ReaderId, SentProblem> misplaced;
     std::erase_if(problem.told, [&](const auto& item) {
       const auto& destination = item.second.page.destination;
       if (destination.empty() || options.leads_to(item.first.channel, destination)) return false;

@@ -19,18 +19,18 @@ std::span<const RoutedProblem* const> Reader::related_in(std::string_view cluste
   return found == related_.end() ? std::span<const RoutedProblem* const>() : found->second;
 }
 
-const Told* Reader::told(const RoutedProblem& problem) const {
+const SentProblem* Reader::told(const RoutedProblem& problem) const {
   const auto changed = changes_.find(&problem);
   if (changed == changes_.end()) return problem.told;
   return changed->second ? &*changed->second : nullptr;
 }
 
-const Told* Reader::known(const RoutedProblem& problem) const {
+const SentProblem* Reader::known(const RoutedProblem& problem) const {
   const auto* const found = told(problem);
   return found != nullptr && found->is_known() ? found : nullptr;
 }
 
-const Told* Reader::known(std::string_view cluster, const ProblemKey& key) const {
+const SentProblem* Reader::known(std::string_view cluster, const ProblemKey& key) const {
   for (const auto* const problem : related_in(cluster)) {
     if (problem->record->key == key) return known(*problem);
   }
@@ -46,10 +46,10 @@ std::optional<WallTime> Reader::last_message(std::string_view cluster) const {
   return last;
 }
 
-Told& Reader::change(const RoutedProblem& problem) {
+SentProblem& Reader::change(const RoutedProblem& problem) {
   const auto [changed, is_first] = changes_.try_emplace(&problem);
   if (is_first && problem.told != nullptr) changed->second = *problem.told;
-  if (!changed->second) changed->second = Told{.belief = Belief::kDropped};
+  if (!changed->second) changed->second = SentProblem{.shown_as = ShownAs::kDropped};
   return *changed->second;
 }
 

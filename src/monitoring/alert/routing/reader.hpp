@@ -11,12 +11,12 @@
 
 #include "alert/routing/acknowledgement_set.hpp"
 #include "alert/routing/route.hpp"
-#include "alert/routing/told.hpp"
+#include "alert/routing/sent_problem.hpp"
 
 namespace etcdmon::alert {
 
 /// What routes, silences, inhibition and `min_severity` do with an alert.
-enum class Reach : std::uint8_t {
+enum class Placement : std::uint8_t {
   kNone,       ///< it does not go to the channel, or does not fire
   kMuted,      ///< it would
   kElsewhere,  ///< it does, in another group
@@ -26,7 +26,7 @@ enum class Reach : std::uint8_t {
 struct RoutedAlert {
   const Report* report = nullptr;
   const promql::Labels* labels = nullptr;  ///< with those of its cluster
-  Reach reach = Reach::kNone;
+  Placement placement = Placement::kNone;
   std::optional<Acknowledged> acknowledged{};
   bool was_muted = false;  ///< by a silence or a mute time when it fired; only known while it ends
 
@@ -35,7 +35,7 @@ struct RoutedAlert {
 
 struct RoutedProblem {
   const ProblemRecord* record = nullptr;
-  const Told* told = nullptr;  ///< nullptr: nothing
+  const SentProblem* told = nullptr;  ///< nullptr: nothing
   std::vector<RoutedAlert> alerts{};
   bool is_one_alert = false;  ///< see ReaderId::alert_id
 
@@ -84,17 +84,17 @@ class Reader {
   std::span<const RoutedProblem* const> related_in(std::string_view cluster) const;
 
   /// nullptr: nothing.
-  const Told* told(const RoutedProblem& problem) const;
+  const SentProblem* told(const RoutedProblem& problem) const;
   /// nullptr: the reader does not believe that it lasts.
-  const Told* known(const RoutedProblem& problem) const;
-  const Told* known(std::string_view cluster, const ProblemKey& key) const;
+  const SentProblem* known(const RoutedProblem& problem) const;
+  const SentProblem* known(std::string_view cluster, const ProblemKey& key) const;
   /// When the channel got its last message about the cluster; nullopt: not lately.
   std::optional<WallTime> last_message(std::string_view cluster) const;
 
   /// Valid until forget().
-  Told& change(const RoutedProblem& problem);
+  SentProblem& change(const RoutedProblem& problem);
   void forget(const RoutedProblem& problem) { changes_.insert_or_assign(&problem, std::nullopt); }
-  using Changes = std::map<const RoutedProblem*, std::optional<Told>>;
+  using Changes = std::map<const RoutedProblem*, std::optional<SentProblem>>;
   Changes take_changes() { return std::move(changes_); }
 
  private:

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <chrono>
 
+#include "alert/routing/after_message.hpp"
 #include "alert/routing/difference.hpp"
 #include "alert/routing/message.hpp"
-#include "alert/routing/next_told.hpp"
 #include "alert/routing/pages.hpp"
 
 namespace etcdmon::alert {

@@ -23,7 +23,8 @@ std::string describe_muting(const RoutingOptions& options, const Route& route, W
 std::optional<Item> item_in(std::span<const RoutedProblem> problems, std::string_view alert_id) {
   for (const auto& problem : problems) {
     for (const auto& alert : problem.alerts) {
-      if (alert.id() == alert_id && alert.reach == Reach::kHere) return Item{&problem, &alert};
+      if (alert.id() == alert_id && alert.placement == Placement::kHere)
+        return Item{&problem, &alert};
     }
   }
   return std::nullopt;

@@ -25,9 +25,9 @@ class FollowedIncidents : public IncidentBook {
   /// The alert fires, and has an event only if it begins to.
   void update(const model::Alert& alert, Now now) {
     const EngineState firing{{alert.id, {.alert = alert}}};
-    const auto courses = problems_.follow({}, firing, now);
-    if (courses.empty()) put(alert, now);
-    IncidentBook::step(courses, {}, now);
+    const auto changes = problems_.follow({}, firing, now);
+    if (changes.empty()) put(alert, now);
+    IncidentBook::step(changes, {}, now);
   }
   void resolve(const model::Alert& alert, Now now) {
     model::AlertEvent event{.what = model::AlertEvent::What::kResolved, .alert = alert};

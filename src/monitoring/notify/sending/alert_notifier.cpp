@@ -41,7 +41,7 @@ std::string owner_of(const model::Alert& alert) {
 }
 
 // These change without an event, but the text of the end needs them after a restart too.
-auto course_of(const model::Alert& alert) {
+auto times_of(const model::Alert& alert) {
   return std::tie(alert.paused, alert.cleared_at, alert.member_state);
 }
 
@@ -272,7 +272,7 @@ void AlertNotifier::handle_step(const std::string& cluster,
   for (const auto& problem : problems) {
     for (const auto& report : problem->reports) {
       const auto* const known = report.fires() ? router_.find_firing(report.alert->id) : nullptr;
-      if (known != nullptr && course_of(*known) != course_of(*report.alert))
+      if (known != nullptr && times_of(*known) != times_of(*report.alert))
         add_record(*report.alert, change);
     }
   }

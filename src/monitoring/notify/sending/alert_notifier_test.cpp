@@ -285,8 +285,8 @@ TEST(AlertNotifier, AnOutageThatEndsWhileTheMonitorIsStoppedHasOnlyAMinimumLengt
         clock.time = scene.now;
         auto events = engine.step(scene.now, scene.input());
         for (const auto& event : events) last_summary = event.alert.summary;
-        const auto courses = books.problems.follow(events, engine.state(), scene.now);
-        engine.set_incidents(book.step(courses, events, scene.now));
+        const auto changes = books.problems.follow(events, engine.state(), scene.now);
+        engine.set_incidents(book.step(changes, events, scene.now));
         notifier.handle_step("prod", events, book.take_changes(),
                              books.problems.step({events, engine.state(), book}, scene.now),
                              engine.state());

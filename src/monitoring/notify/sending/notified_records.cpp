@@ -19,12 +19,12 @@ namespace etcdmon::notify {
 
 namespace {
 
+using alert::SentProblem;
 using alert::ShownAlert;
-using alert::Told;
 using detail::Json;
 
 // In the order of their enumerators.
-constexpr std::array kBeliefs{"known", "listed", "dropped", "ended"};
+constexpr std::array kShownAs{"known", "listed", "dropped", "ended"};
 constexpr std::array kShownStates{"open", "end_shown", "closed"};
 constexpr std::array kDeliveries{"assumed", "failed", "due"};
 
@@ -83,9 +83,9 @@ ShownAlert decode_shown(const Json& json) {
           .labels = json.value("labels", promql::Labels())};
 }
 
-Json encode(const alert::ReaderId& reader, const Told& told) {
+Json encode(const alert::ReaderId& reader, const SentProblem& told) {
   Json json{{"channel", reader.channel},
-            {"belief", name_in(kBeliefs, told.belief)},
+            {"belief", name_in(kShownAs, told.shown_as)},
             {"incident", told.incident},
             {"incident_id", told.incident_id},
             {"since", count_of(told.since)},
@@ -105,16 +105,16 @@ Json encode(const alert::ReaderId& reader, const Told& told) {
   return json;
 }
 
-Told decode_told(const Json& json, Now now) {
-  Told told{.belief = value_in<alert::Belief>(kBeliefs, json.at("belief")),
-            .incident = json.at("incident").get<std::string>(),
-            .incident_id = json.at("incident_id").get<std::string>(),
-            .since = time_of(json.at("since")),
-            .at = moment_of(time_of(json.at("at")), now),
-            .acknowledged_at = time_of(json.at("acknowledged_at")),
-            .is_relapse = json.value("is_relapse", false),
-            .is_escalated = json.value("is_escalated", false),
-            .delivery = value_in<alert::Delivery>(kDeliveries, json.at("delivery"))};
+SentProblem decode_told(const Json& json, Now now) {
+  SentProblem told{.shown_as = value_in<alert::ShownAs>(kShownAs, json.at("belief")),
+                   .incident = json.at("incident").get<std::string>(),
+                   .incident_id = json.at("incident_id").get<std::string>(),
+                   .since = time_of(json.at("since")),
+                   .at = moment_of(time_of(json.at("at")), now),
+                   .acknowledged_at = time_of(json.at("acknowledged_at")),
+                   .is_relapse = json.value("is_relapse", false),
+                   .is_escalated = json.value("is_escalated", false),
+                   .delivery = value_in<alert::Delivery>(kDeliveries, json.at("delivery"))};
   if (const auto page = json.find("page"); page != json.end())
     told.page = {.key = page->at("key").get<std::string>(),
                  .first_key = page->at("first_key").get<std::string>(),

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "alert/routing/route.hpp"
-#include "alert/routing/told.hpp"
+#include "alert/routing/sent_problem.hpp"
 #include "base/result.hpp"
 #include "store/state_store.hpp"
 

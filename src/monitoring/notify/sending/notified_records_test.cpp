@@ -11,8 +11,8 @@ namespace etcdmon::notify {
 namespace {
 
 using namespace std::chrono_literals;
-using alert::Belief;
 using alert::RouterScene;
+using alert::ShownAs;
 using model::Severity;
 using nlohmann::json;
 using testing::ElementsAre;
@@ -34,7 +34,7 @@ alert::RoutingOptions to_three_kinds() {
 store::Record full_database() {
   RouterScene scene(to_three_kinds());
   const auto id = scene.fire("QuotaSteps", "a", Severity::kCritical);
-  scene.books.alerts.at(id).basis = {"keys /jobs/"};
+  scene.books.alerts.at(id).step_key = {"keys /jobs/"};
   scene.fire("QuotaSteps", "b");
   scene.resolve("QuotaSteps", "b");
   (void)scene.step();
@@ -116,7 +116,7 @@ TEST(ReleasedGroup, OfRelease010HasTheChannelsThatWereNotified) {
   const auto record = released_group({RouterScene::alert("NoLeader", "")}, state_of_0_1_0());
   const auto told = only_problem_in(record, kReadAt, critical_to_pagerduty()).told;
   ASSERT_THAT(told, testing::SizeIs(1));
-  EXPECT_EQ(told.at({"slack"}).belief, Belief::kKnown);
+  EXPECT_EQ(told.at({"slack"}).shown_as, ShownAs::kKnown);
   EXPECT_EQ(told.at({"slack"}).at.steady, kReadAt.steady - 1h);
 }
 
@@ -126,7 +126,7 @@ TEST(ReleasedGroup, OfRelease010StillNeedsResolvedMessagesOfClosedIncidents) {
   const auto record = released_group({RouterScene::alert("NoLeader", "")}, state);
   const auto told = only_problem_in(record, kReadAt, critical_to_pagerduty()).told;
   ASSERT_THAT(told, testing::SizeIs(2));
-  EXPECT_EQ(told.at({"email"}).belief, Belief::kDropped);
+  EXPECT_EQ(told.at({"email"}).shown_as, ShownAs::kDropped);
   EXPECT_TRUE(told.at({"email"}).alerts.at(0).is_open());
   EXPECT_EQ(told.at({"pagerduty"}).alerts.at(0).highest, Severity::kCritical);
 }

@@ -18,9 +18,9 @@ namespace etcdmon::notify {
 
 namespace {
 
-using alert::Belief;
 using alert::Report;
-using alert::Told;
+using alert::SentProblem;
+using alert::ShownAs;
 using detail::Json;
 using Names = std::vector<std::string>;
 using ShownState = alert::ShownAlert::State;
@@ -90,7 +90,7 @@ Json states_of_0_1_0(const Json& shared, Names channels, const alert::RoutingOpt
 }
 
 // What one channel was sent about one alert.
-Told told_in(const Json& state, const Report& report, alert::GroupPtr group, Now now) {
+SentProblem told_in(const Json& state, const Report& report, alert::GroupPtr group, Now now) {
   const auto name = state.at("state").get<std::string>();
   const bool is_implied = state.value("implied", false);
   auto stage = report.stage;
@@ -100,25 +100,26 @@ Told told_in(const Json& state, const Report& report, alert::GroupPtr group, Now
   if (stage.severity != report.stage.severity && state.contains("impact"))
     stage.impact = model::parse_impact(state.at("impact").get<std::string>());
   auto answers = state.value("bases", Names());
-  for (auto& answer : answers) answer = model::basis_with_key(std::move(answer));
+  for (auto& answer : answers) answer = model::key_with_cause(std::move(answer));
   const auto at = time_of(state.at("at"));
-  Told told{.belief = name == "closed"     ? Belief::kDropped
-                      : name == "resolved" ? (is_implied ? Belief::kDropped : Belief::kEnded)
-                                           : (is_implied ? Belief::kListed : Belief::kKnown),
-            .alerts = {{.id = report.alert->id,
-                        .group = std::move(group),
-                        .state = name == "resolved"                ? ShownState::kClosed
-                                 : state.value("end_shown", false) ? ShownState::kEndShown
-                                                                   : ShownState::kOpen,
-                        .stage = stage,
-                        .highest = saved_severity(state, "highest"),
-                        .answers = std::move(answers)}},
-            .incident = report.incident.key,
-            .incident_id = report.incident.id,
-            .since = std::min(at, report.severity_since),
-            .at = moment_of(at, now),
-            .acknowledged_at = now.wall,
-            .is_relapse = state.value("returned", false)};
+  SentProblem told{.shown_as = name == "closed" ? ShownAs::kDropped
+                               : name == "resolved"
+                                   ? (is_implied ? ShownAs::kDropped : ShownAs::kEnded)
+                                   : (is_implied ? ShownAs::kListed : ShownAs::kKnown),
+                   .alerts = {{.id = report.alert->id,
+                               .group = std::move(group),
+                               .state = name == "resolved"                ? ShownState::kClosed
+                                        : state.value("end_shown", false) ? ShownState::kEndShown
+                                                                          : ShownState::kOpen,
+                               .stage = stage,
+                               .highest = saved_severity(state, "highest"),
+                               .answers = std::move(answers)}},
+                   .incident = report.incident.key,
+                   .incident_id = report.incident.id,
+                   .since = std::min(at, report.severity_since),
+                   .at = moment_of(at, now),
+                   .acknowledged_at = now.wall,
+                   .is_relapse = state.value("returned", false)};
   if (const auto page = state.find("page"); page != state.end())
     told.page = {.key = page->at("key").get<std::string>(),
                  .first_key = report.incident.first_page(),
@@ -128,7 +129,7 @@ Told told_in(const Json& state, const Report& report, alert::GroupPtr group, Now
   return told;
 }
 
-WallTime start_of(const Told& told, const alert::ProblemRecord& record) {
+WallTime start_of(const SentProblem& told, const alert::ProblemRecord& record) {
   return record.find(told.alerts.front().id)->alert->pending_since;
 }
 
@@ -175,7 +176,7 @@ void ReleasedGroups::add_group(const store::Record& record) {
     for (const auto& [channel, state] : states.items()) {
       auto told = told_in(state, *report, std::make_shared<const alert::Group>(group), now_);
       // No message may have shown it.
-      if (told.belief == Belief::kListed && !options_.filter_of(channel).takes_updates) continue;
+      if (told.shown_as == ShownAs::kListed && !options_.filter_of(channel).takes_updates) continue;
       if (const auto last = saved_time(last_sent, channel); last && told.is_known())
         told.at = moment_of(std::max(*last, told.at.wall), now_);
       if (entry.value("acknowledged_news", false) && !state.value("acknowledgement_shown", false))
@@ -225,7 +226,7 @@ void ReleasedGroups::add_report(const Report& report) {
   problem.record = std::make_shared<const alert::ProblemRecord>(std::move(record));
 }
 
-void ReleasedGroups::add_told(const Report& report, const std::string& channel, Told told) {
+void ReleasedGroups::add_told(const Report& report, const std::string& channel, SentProblem told) {
   add_report(report);
   auto& problem = problems_.at(alert::id_of(record_with(report)));
   const auto filter = options_.filter_of(channel);
@@ -234,7 +235,7 @@ void ReleasedGroups::add_told(const Report& report, const std::string& channel, 
       filter.keeps_incidents && filter.enabled && told.page == alert::Page{})
     told.page = {.key = key, .first_key = key, .destination = filter.destination};
   const bool is_pager = told.page != alert::Page{};
-  if (is_pager && told.alerts.front().is_open()) told.belief = Belief::kKnown;
+  if (is_pager && told.alerts.front().is_open()) told.shown_as = ShownAs::kKnown;
   const bool is_alone =
       !is_pager && (filter.takes_each_alert() || !told.alerts.front().group->only_alert.empty());
   const auto [item, is_new] =
@@ -243,8 +244,8 @@ void ReleasedGroups::add_told(const Report& report, const std::string& channel, 
 
   // The stronger belief counts. Of two open pages, the newer one stays, or that of the first alert.
   auto& kept = item->second;
-  const auto weight = [&problem](const Told& one) {
-    return std::tuple(-static_cast<int>(one.belief), !one.page.key.empty(), one.page.opened_at,
+  const auto weight = [&problem](const SentProblem& one) {
+    return std::tuple(-static_cast<int>(one.shown_as), !one.page.key.empty(), one.page.opened_at,
                       -start_of(one, *problem.record).time_since_epoch());
   };
   if (weight(told) > weight(kept)) std::swap(told, kept);

@@ -29,7 +29,7 @@ class ReleasedGroups {
  private:
   void add_report(const alert::Report& report);
   /// `told` has one alert, that of `report`.
-  void add_told(const alert::Report& report, const std::string& channel, alert::Told told);
+  void add_told(const alert::Report& report, const std::string& channel, alert::SentProblem told);
 
   const alert::RoutingOptions& options_;
   Now now_;

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "alert/cause/facts.hpp"
-#include "alert/engine/basis.hpp"
+#include "alert/engine/step_key.hpp"
 #include "prefixes/filling.hpp"
 #include "prefixes/writes/leading.hpp"
 
@@ -144,7 +144,8 @@ alert::LeadingWrites WriteEvidence::find_retained(const model::ClusterView& view
   const auto& growing = growth_.found();
   const bool is_replaced =
       2 * sum.tally.total.bytes >= size ||
-      (growing && !alert::Basis{alert::group_title(growing->prefix)}.agrees_with(retained_.group));
+      (growing &&
+       !alert::StepKey{alert::group_title(growing->prefix)}.agrees_with(retained_.group));
   return found.group.empty() && !is_replaced ? retained_ : found;
 }
 

@@ -29,16 +29,16 @@ bool is_closer_to_full(const Problem& added, const Problem& known) {
 
 }  // namespace
 
-IncidentIds IncidentBook::step(std::span<const Course> courses, std::span<model::AlertEvent> events,
-                               Now now) {
-  using enum Course::Change;
+IncidentIds IncidentBook::step(std::span<const ProblemChange> changes,
+                               std::span<model::AlertEvent> events, Now now) {
+  using enum ProblemChange::Kind;
   forget_old(now);
   std::string left;
-  for (const auto& course : courses) {
-    if (course.change == kFires) put(course, std::exchange(left, {}), now);
-    if (course.change == kContinues) update(course, now);
-    if (course.change == kResolves || course.change == kIsReplaced) resolve(course, now);
-    if (const auto* const own = course.change == kIsReplaced ? of(course.alert->id) : nullptr)
+  for (const auto& change : changes) {
+    if (change.kind == kFires) put(change, std::exchange(left, {}), now);
+    if (change.kind == kContinues) update(change, now);
+    if (change.kind == kResolves || change.kind == kIsReplaced) resolve(change, now);
+    if (const auto* const own = change.kind == kIsReplaced ? of(change.alert->id) : nullptr)
       left = own->incident.id;
   }
   IncidentIds joined;
@@ -78,13 +78,13 @@ void IncidentBook::find_causes(const EngineState& alerts, const CauseRecorder& c
 }
 
 // `left`: an incident that it cannot join.
-void IncidentBook::put(const Course& course, std::string_view left, Now now) {
-  const auto& alert = *course.alert;
-  const auto& problem = course.problem;
+void IncidentBook::put(const ProblemChange& change, std::string_view left, Now now) {
+  const auto& alert = *change.alert;
+  const auto& problem = change.problem;
   const auto known = members_.find(alert.id);
   const auto earlier = known == members_.end() ? Member{} : known->second;
   const bool continues = earlier.problem.fires || earlier.is_restored;
-  auto& member = continues ? known->second : join(course, left, now);
+  auto& member = continues ? known->second : join(change, left, now);
   auto& entry = entries_.at(member.incident);
   auto& incident = entry.record.incident;
   const auto state = [&incident] {
@@ -100,7 +100,7 @@ void IncidentBook::put(const Course& course, std::string_view left, Now now) {
   const bool was_known = was_member && !earlier.problem.rule.empty();
   if (problem.meaning != nullptr) built_in_[alert.cluster].insert(alert.id);
   if (!was_known) member.problem.since.reset();
-  copy_course(course, member);
+  copy_times(change, member);
   incident.severity = std::max(incident.severity, problem.severity);
   const auto worst_before = incident.effect.rule;
   add_effect(problem, incident.effect);
@@ -110,30 +110,31 @@ void IncidentBook::put(const Course& course, std::string_view left, Now now) {
   // The cause of the earlier problem stays in the timeline.
   if (!worst_before.empty() && incident.effect.rule != worst_before) incident.analysis.reset();
   claim_outages(problem, incident);
-  add_outage(course, incident);
+  add_outage(change, incident);
   const bool is_news = !was_member || (was_known && problem.severity > earlier.problem.severity);
-  if (!problem.is_hidden && !course.has_later_cause) name_after(course, is_news, incident);
+  if (!problem.is_hidden && !change.has_later_cause) name_after(change, is_news, incident);
   if (state() != before) note_change(incident.id);
   if (!continues) take_consequences(alert, now);
 }
 
-void IncidentBook::copy_course(const Course& course, Member& member) {
+void IncidentBook::copy_times(const ProblemChange& change, Member& member) {
   auto& firing = entries_.at(member.incident).firing;
   if (member.problem.fires) --firing;
-  if (course.problem.fires) ++firing;
+  if (change.problem.fires) ++firing;
   // A problem that returns continues: what began before its return may be its consequence.
   const auto since =
-      std::min(*course.problem.since, member.problem.since.value_or(WallTime::max()));
-  member.problem = course.problem;
+      std::min(*change.problem.since, member.problem.since.value_or(WallTime::max()));
+  member.problem = change.problem;
   member.problem.since = since;
-  member.outage_since = course.outage_since;
+  member.outage_since = change.outage_since;
   member.is_restored = false;
 }
 
 // The alert begins to fire, for the first time or again.
-IncidentBook::Member& IncidentBook::join(const Course& course, std::string_view left, Now now) {
-  const auto& alert = *course.alert;
-  const auto& added = course.problem;
+IncidentBook::Member& IncidentBook::join(const ProblemChange& change, std::string_view left,
+                                         Now now) {
+  const auto& alert = *change.alert;
+  const auto& added = change.problem;
   const auto match = best_match(alert.cluster, added, left);
   auto& entry = match.reason == JoinReason::kNone ? open(alert, now) : entries_.at(match.incident);
   auto& incident = entry.record.incident;
@@ -209,11 +210,12 @@ JoinReason IncidentBook::reason_to_join(const std::string& known_id, const Probl
 }
 
 // The title is what the cause said when it was news: its later texts may describe the recovery.
-void IncidentBook::name_after(const Course& course, bool is_news, model::Incident& incident) const {
-  const auto& alert = *course.alert;
+void IncidentBook::name_after(const ProblemChange& change, bool is_news,
+                              model::Incident& incident) const {
+  const auto& alert = *change.alert;
   const auto cause = members_.find(incident.cause);
   if (is_news && cause != members_.end() &&
-      is_closer_to_full(course.problem, cause->second.problem))
+      is_closer_to_full(change.problem, cause->second.problem))
     incident.cause = alert.id;
   if (incident.cause != alert.id) return;
   if (!alert.next->title.empty())
@@ -222,19 +224,19 @@ void IncidentBook::name_after(const Course& course, bool is_news, model::Inciden
     incident.title = alert.summary;
 }
 
-void IncidentBook::update(const Course& course, Now now) {
-  const auto& alert = *course.alert;
+void IncidentBook::update(const ProblemChange& change, Now now) {
+  const auto& alert = *change.alert;
   const auto known = members_.find(alert.id);
-  if (known == members_.end() || !known->second.problem.fires) return put(course, {}, now);
+  if (known == members_.end() || !known->second.problem.fires) return put(change, {}, now);
   auto& member = known->second;
   const auto& incident = entries_.at(member.incident).record.incident;
-  const bool has_only_new_texts = member.problem.severity == course.problem.severity &&
-                                  member.problem.is_hidden == course.problem.is_hidden &&
-                                  !incident.effect.until && !course.outage_since;
+  const bool has_only_new_texts = member.problem.severity == change.problem.severity &&
+                                  member.problem.is_hidden == change.problem.is_hidden &&
+                                  !incident.effect.until && !change.outage_since;
   const auto& title = alert.next->title;
   const bool renames = !title.empty() && incident.cause == alert.id && title != incident.title;
-  if (has_only_new_texts && !renames) return copy_course(course, member);
-  put(course, {}, now);
+  if (has_only_new_texts && !renames) return copy_times(change, member);
+  put(change, {}, now);
 }
 
 void IncidentBook::note_outage(const std::string& cluster, model::Outage outage) {
@@ -285,14 +287,14 @@ void IncidentBook::claim_outages(const Problem& problem, model::Incident& incide
 }
 
 // The outages of an incident are the union of those of its problems.
-void IncidentBook::add_outage(const Course& course, model::Incident& incident) const {
+void IncidentBook::add_outage(const ProblemChange& change, model::Incident& incident) const {
   auto& outages = incident.outages;
-  if (!outages || !course.outage_since) return;
+  if (!outages || !change.outage_since) return;
   // What was saved before a restart may have begun earlier than this problem.
   if (const auto earlier = std::exchange(outages->ongoing_since, std::nullopt))
-    outages->add({*earlier, *course.outage_since});
-  if (const auto& until = course.problem.until) outages->add({*course.outage_since, *until});
-  incident.is_end_unobserved |= course.problem.is_end_unobserved;
+    outages->add({*earlier, *change.outage_since});
+  if (const auto& until = change.problem.until) outages->add({*change.outage_since, *until});
+  incident.is_end_unobserved |= change.problem.is_end_unobserved;
   for (const auto& id : incident.alerts) {
     const auto other = members_.find(id);
     if (other == members_.end() || other->second.incident != incident.id) continue;
@@ -370,16 +372,16 @@ IncidentBook::Entry& IncidentBook::open(const model::Alert& alert, Now now) {
   return entry;
 }
 
-void IncidentBook::resolve(const Course& course, Now now) {
-  const auto& problem = course.problem;
+void IncidentBook::resolve(const ProblemChange& change, Now now) {
+  const auto& problem = change.problem;
   const auto found = members_.find(problem.alert_id);
   if (found == members_.end()) return;
   auto& member = found->second;
   auto& entry = entries_.at(member.incident);
   auto& incident = entry.record.incident;
   const auto before = incident;
-  copy_course(course, member);
-  add_outage(course, incident);
+  copy_times(change, member);
+  add_outage(change, incident);
   auto& effect = incident.effect;
   end_effect(problem.rule, *problem.until, effect);
   const bool has_its_subject = effect.subject == problem.subject;
@@ -447,18 +449,18 @@ std::vector<IncidentRecord> IncidentBook::open_incidents() const {
   return open;
 }
 
-IncidentIds IncidentBook::restore(std::vector<IncidentRecord> open, std::span<const Course> firing,
-                                  Now now) {
+IncidentIds IncidentBook::restore(std::vector<IncidentRecord> open,
+                                  std::span<const ProblemChange> firing, Now now) {
   for (auto& record : open) {
     const auto id = record.incident.id;
     for (const auto& alert : record.incident.alerts)
       members_[alert] = {.incident = id, .is_restored = true};
     entries_[id].record = std::move(record);
   }
-  for (const auto& course : firing) put(course, {}, now);
+  for (const auto& change : firing) put(change, {}, now);
   IncidentIds joined;
-  for (const auto& course : firing)
-    joined.emplace(course.alert->id, members_.at(course.alert->id).incident);
+  for (const auto& change : firing)
+    joined.emplace(change.alert->id, members_.at(change.alert->id).incident);
   moved_.clear();
   for (auto& [id, member] : members_) member.is_restored = false;
   for (auto& [id, entry] : entries_) {

@@ -15,9 +15,9 @@
 
 #include "alert/cause/cause_recorder.hpp"
 #include "alert/engine/engine_state.hpp"
-#include "alert/problem/alert_course.hpp"
 #include "alert/problem/incident/incident_record.hpp"
 #include "alert/problem/incident/join_reason.hpp"
+#include "alert/problem/problem_change.hpp"
 #include "base/clock.hpp"
 #include "model/alert.hpp"
 
@@ -34,9 +34,10 @@ namespace etcdmon::alert {
 /// Pure but for its state. Threads: one owner.
 class IncidentBook {
  public:
-  /// `courses`: what ProblemBook::follow() has made of the `events`. Sets Alert::incident in the
+  /// `changes`: what ProblemBook::follow() has made of the `events`. Sets Alert::incident in the
   /// events, and returns the alerts for Engine::set_incidents().
-  IncidentIds step(std::span<const Course> courses, std::span<model::AlertEvent> events, Now now);
+  IncidentIds step(std::span<const ProblemChange> changes, std::span<model::AlertEvent> events,
+                   Now now);
   /// Chooses the causes of the incidents for which something has changed. An incident keeps the one
   /// that it has when it ends.
   void find_causes(const EngineState& alerts, const CauseRecorder& causes);
@@ -57,15 +58,17 @@ class IncidentBook {
   std::vector<IncidentRecord> open_incidents() const;
   /// Continues the `open` incidents from before a restart, and ends those of which no alert fires.
   /// `firing`: from ProblemBook::resume(). Returns the incident of each of them.
-  IncidentIds restore(std::vector<IncidentRecord> open, std::span<const Course> firing, Now now);
+  IncidentIds restore(std::vector<IncidentRecord> open, std::span<const ProblemChange> firing,
+                      Now now);
 
  private:
-  /// A problem in an incident, as its last Course has described it.
+  /// A problem in an incident, as its last ProblemChange has described it.
   struct Member {
     std::string incident;  ///< its id
     Problem problem{.fires = false};
     std::optional<WallTime> outage_since{};
-    bool is_restored = false;  ///< it was saved with its incident, and its Course is still to come
+    bool is_restored =
+        false;  ///< it was saved with its incident, and its ProblemChange is still to come
   };
   struct Match {
     JoinReason reason = JoinReason::kNone;
@@ -76,20 +79,20 @@ class IncidentBook {
     std::size_t firing = 0;  ///< the number of its alerts that fire
   };
 
-  void put(const Course& course, std::string_view left, Now now);
-  void update(const Course& course, Now now);
-  void resolve(const Course& course, Now now);
-  void copy_course(const Course& course, Member& member);
-  Member& join(const Course& course, std::string_view left, Now now);
+  void put(const ProblemChange& change, std::string_view left, Now now);
+  void update(const ProblemChange& change, Now now);
+  void resolve(const ProblemChange& change, Now now);
+  void copy_times(const ProblemChange& change, Member& member);
+  Member& join(const ProblemChange& change, std::string_view left, Now now);
   bool has_other_source(const std::string& cluster, const Problem& counted) const;
   Match best_match(const std::string& cluster, const Problem& added,
                    std::string_view left = {}) const;
   JoinReason reason_to_join(const std::string& known_id, const Problem& added) const;
-  void name_after(const Course& course, bool is_news, model::Incident& incident) const;
+  void name_after(const ProblemChange& change, bool is_news, model::Incident& incident) const;
   Entry& open(const model::Alert& alert, Now now);
   void move(const std::string& alert_id, Member& member, Entry& to);
   void take_consequences(const model::Alert& cause, Now now);
-  void add_outage(const Course& course, model::Incident& incident) const;
+  void add_outage(const ProblemChange& change, model::Incident& incident) const;
   void claim_outages(const Problem& problem, model::Incident& incident);
   void end(Entry& entry, Now now);
   void forget_old(Now now);

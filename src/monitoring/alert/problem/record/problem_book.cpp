@@ -8,7 +8,7 @@
 #include "alert/engine/end_evidence.hpp"
 #include "alert/problem/incident/incident_book.hpp"
 #include "alert/problem/present_problems.hpp"
-#include "alert/problem/record/course.hpp"
+#include "alert/problem/record/phases.hpp"
 #include "alert/problem/record/relations.hpp"
 #include "alert/rules/ended.hpp"
 #include "alert/words/headline/headline.hpp"
@@ -31,7 +31,7 @@ Report* report_in(ProblemRecord& record, const std::string& alert_id) {
 }
 
 // The engine changes these without publishing the alert again.
-auto course_of(const model::Alert& alert) {
+auto times_of(const model::Alert& alert) {
   return std::tie(alert.evidence, alert.cleared_at, alert.paused, alert.returned_at);
 }
 
@@ -214,7 +214,7 @@ void ProblemBook::note_firing(const AlertRecord& fired, const Step& step, Now no
     report->severity_since = now.wall;
     report->rank = rank_of(alert);
   }
-  const bool is_current = course_of(*known.shown) == course_of(alert);
+  const bool is_current = times_of(*known.shown) == times_of(alert);
   report->alert = is_current ? known.shown : std::make_shared<const model::Alert>(alert);
   report->stage = stage;
   if (const auto* const incident = step.incidents.of(alert.id);
@@ -269,7 +269,7 @@ void ProblemBook::judge_built_in(const Step& step, Now now) {
 void ProblemBook::judge_firing(const AlertRecord& fired, ProblemRecord& record, Report& report,
                                const Step& step, Now now) {
   const auto& alert = fired.alert;
-  if (course_of(*report.alert) != course_of(alert)) note_firing(fired, step, now);
+  if (times_of(*report.alert) != times_of(alert)) note_firing(fired, step, now);
   const bool has_stopped =
       step.view != nullptr &&
       end_evidence(alert, facts_of(*step.view), report.severity_since).proof >= Proof::kFading;
@@ -277,8 +277,8 @@ void ProblemBook::judge_firing(const AlertRecord& fired, ProblemRecord& record, 
   // One such alert continues while one member returns and another one fails.
   if (record.key.family == ProblemKind::kFewerMembers)
     report.present_since = std::max(report.present_since, missing_since_);
-  if (report.answer != fired.basis && !counts_past(record.key.family)) {
-    report.answer = fired.basis;
+  if (report.answer != fired.step_key && !counts_past(record.key.family)) {
+    report.answer = fired.step_key;
     report.answer_holds_from = now.steady + kAnswerHolds;
   }
   const auto* const incident = step.incidents.find(report.incident.id);

@@ -13,9 +13,9 @@
 #include <vector>
 
 #include "alert/engine/engine_state.hpp"
-#include "alert/problem/alert_course.hpp"
 #include "alert/problem/first_look.hpp"
 #include "alert/problem/occurrences.hpp"
+#include "alert/problem/problem_change.hpp"
 #include "alert/problem/record/problem_record.hpp"
 #include "model/cluster_view.hpp"
 #include "model/event.hpp"
@@ -52,9 +52,9 @@ class ProblemBook {
   std::optional<BlindSpot> date(model::Assessment& assessment);
 
   /// `alerts`: after the `events`. Returns the changes in the order in which they happened.
-  std::vector<Course> follow(std::span<const model::AlertEvent> events, const EngineState& alerts,
-                             Now now) {
-    return courses_.follow(events, alerts, now);
+  std::vector<ProblemChange> follow(std::span<const model::AlertEvent> events,
+                                    const EngineState& alerts, Now now) {
+    return firing_.follow(events, alerts, now);
   }
 
   /// Call it once the view has its alerts and its maintenance. Sets ClusterView::problems, and
@@ -80,8 +80,8 @@ class ProblemBook {
   /// A record from before a restart. The next step returns it.
   void restore(const ProblemRecord& saved);
   /// The alerts that fired before a restart, the oldest first, for IncidentBook::restore().
-  std::vector<Course> resume(const EngineState& alerts, Now now) {
-    return courses_.resume(alerts, now);
+  std::vector<ProblemChange> resume(const EngineState& alerts, Now now) {
+    return firing_.resume(alerts, now);
   }
   /// Begins the first look. `watched_until`: nullopt if the cluster was never watched before.
   void restore(SavedProblems saved, std::optional<WallTime> watched_until, Now now);
@@ -122,7 +122,7 @@ class ProblemBook {
   std::vector<Entry*> built_in();
 
   std::optional<FirstLook> look_;  ///< nullopt: the monitor has missed nothing
-  AlertCourses courses_;
+  FiringProblems firing_;
   Occurrences occurrences_;
   std::vector<Problem> reported_;
   /// Users' problems come last. The entries do not move, also if the book does.

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "alert/engine/basis.hpp"
+#include "alert/engine/step_key.hpp"
 #include "alert/problem/rank.hpp"
 #include "alert/rules/problem_key.hpp"
 #include "base/clock.hpp"
@@ -88,7 +88,7 @@ struct Report {
   /// Its cause has ended, and its measurement still covers that time until then.
   std::optional<WallTime> fades_until{};
   bool is_cause_ending = false;  ///< it begins to fade soon
-  Basis answer{};                ///< of its next step
+  StepKey answer{};              ///< of its next step
   /// A diagnosis wavers while its problem begins or ends, so a new one counts only from then on.
   SteadyTime answer_holds_from{};
   /// The text of its end, with the duration of the whole problem. Empty while the alert fires.

@@ -29,9 +29,9 @@ struct Active {
   std::optional<Millis> gone_since;
 };
 
-class Course {
+class ProblemChange {
  public:
-  explicit Course(const UserRule& rule) : rule_(rule) {}
+  explicit ProblemChange(const UserRule& rule) : rule_(rule) {}
 
   void step(const promql::Source& source, Millis at) {
     const auto seen = evaluate(rule_, source, at);
@@ -115,17 +115,18 @@ void compare_annotations(const ExpectedAlert& expected, const Active& active,
   }
 }
 
-std::vector<std::string> compare(const AlertCase& wanted, const std::vector<Course>& courses) {
+std::vector<std::string> compare(const AlertCase& wanted,
+                                 const std::vector<ProblemChange>& changes) {
   std::vector<std::string> lines;
   std::vector<const ExpectedAlert*> missing;
   for (const auto& expected : wanted.expected) missing.push_back(&expected);
   bool known = false;
-  for (const auto& course : courses) {
-    if (course.rule().text().alert != wanted.alert) continue;
+  for (const auto& change : changes) {
+    if (change.rule().text().alert != wanted.alert) continue;
     known = true;
-    if (!course.fault().empty())
-      lines.push_back(fmt::format("cannot be evaluated: {}", course.fault()));
-    for (const auto& entry : course.active()) {
+    if (!change.fault().empty())
+      lines.push_back(fmt::format("cannot be evaluated: {}", change.fault()));
+    for (const auto& entry : change.active()) {
       const auto& active = entry.second;
       if (!active.firing) continue;
       // Exact matches first, then alerts that match only in their labels.
@@ -208,9 +209,9 @@ std::vector<Difference> run(const Test& test, Millis evaluation_interval,
     if (auto added = source.add(input.series, input.values); !added)
       return {{test.name, 0, input.series, {added.error().message}}};
   }
-  std::vector<Course> courses;
-  courses.reserve(rules.size());
-  for (const auto& rule : rules) courses.emplace_back(*rule);
+  std::vector<ProblemChange> changes;
+  changes.reserve(rules.size());
+  for (const auto& rule : rules) changes.emplace_back(*rule);
 
   // A case uses the last evaluation at or before its time.
   auto cases = test.alerts;
@@ -222,12 +223,12 @@ std::vector<Difference> run(const Test& test, Millis evaluation_interval,
     for (const auto& wanted : test.expressions) last = std::max(last, wanted.at);
   }
   for (Millis at = 0; at <= last; at += evaluation_interval) {
-    for (auto& course : courses) {
-      course.step(source, at);
-      if (stores_alerts) course.store_alerts(source, at);
+    for (auto& change : changes) {
+      change.step(source, at);
+      if (stores_alerts) change.store_alerts(source, at);
     }
     for (; next != cases.end() && next->at < at + evaluation_interval; ++next) {
-      if (auto lines = compare(*next, courses); !lines.empty())
+      if (auto lines = compare(*next, changes); !lines.empty())
         differences.push_back({test.name, next->at, next->alert, std::move(lines)});
     }
   }

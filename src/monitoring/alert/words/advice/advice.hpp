@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "alert/cause/facts.hpp"
-#include "alert/engine/basis.hpp"
+#include "alert/engine/step_key.hpp"
 #include "model/advice.hpp"
 #include "model/alert.hpp"
 
@@ -17,20 +17,20 @@ namespace etcdmon::alert {
 struct AdviceCase {
   const AdviceFacts& facts;
   const EtcdAccess& access;
-  std::string_view rule;      ///< a built-in rule or a check
-  std::string_view subject;   ///< as in Verdict and Alert
-  MemberId member;            ///< none(): it concerns no single member
-  std::int64_t revision = 0;  ///< see common_revision()
-  WallTime since{};           ///< when the problem began
-  Basis* basis = nullptr;     ///< receives what the step rests on; nullptr: not wanted
+  std::string_view rule;        ///< a built-in rule or a check
+  std::string_view subject;     ///< as in Verdict and Alert
+  MemberId member;              ///< none(): it concerns no single member
+  std::int64_t revision = 0;    ///< see common_revision()
+  WallTime since{};             ///< when the problem began
+  StepKey* step_key = nullptr;  ///< receives what the step rests on; nullptr: not wanted
 
   AdviceCase with_member(MemberId other) const {
     auto copy = *this;
     copy.member = other;
     return copy;
   }
-  void set_basis(Basis value) const {
-    if (basis != nullptr) *basis = std::move(value);
+  void set_key(StepKey value) const {
+    if (step_key != nullptr) *step_key = std::move(value);
   }
 };
 

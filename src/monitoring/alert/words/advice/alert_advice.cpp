@@ -105,8 +105,8 @@ bool AlertAdvice::update(const RuleInput& input, bool is_urgent) {
   return changed;
 }
 
-model::Advice AlertAdvice::of(const model::Alert& alert, Basis& basis) const {
-  basis = {};
+model::Advice AlertAdvice::of(const model::Alert& alert, StepKey& step_key) const {
+  step_key = {};
   if (!needs_step(alert)) return {};
   const auto member = alert.labels->find("member_id");
   const auto id = member == alert.labels->end() ? std::nullopt : parse_hex(member->second);
@@ -117,7 +117,7 @@ model::Advice AlertAdvice::of(const model::Alert& alert, Basis& basis) const {
                         .member = MemberId{id.value_or(0)},
                         .revision = revision_,
                         .since = alert.pending_since,
-                        .basis = &basis});
+                        .step_key = &step_key});
   advice.title = title_for(alert, facts_);
   return advice;
 }

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "alert/cause/facts.hpp"
-#include "alert/engine/basis.hpp"
+#include "alert/engine/step_key.hpp"
 #include "alert/rules/rule_input.hpp"
 #include "model/advice.hpp"
 #include "model/alert.hpp"
@@ -33,7 +33,7 @@ class AlertAdvice {
   bool update(const RuleInput& input, bool is_urgent);
   /// As of the last update. Empty if the problem of the alert is over. Sets `basis` to what the
   /// step rests on.
-  model::Advice of(const model::Alert& alert, Basis& basis) const;
+  model::Advice of(const model::Alert& alert, StepKey& step_key) const;
   /// Needs no update.
   model::Advice of(const model::Verdict& verdict, const RuleInput& input) const;
   /// For a known cause whose problem no alert reports, and which was first found at `since`. Needs

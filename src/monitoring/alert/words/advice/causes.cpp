@@ -146,14 +146,14 @@ AdviceCase at_slow_member(AdviceCase about) {
   return about;
 }
 
-Basis basis_of(const model::Diagnosis& cause) {
+StepKey step_key_of(const model::Diagnosis& cause) {
   // That etcd has stopped does not say why, and a member that stays down has its own alert.
   const bool explains = !is_symptom(cause.kind) && cause.kind != CauseKind::kMemberDown;
   return {cause.is_known() ? cause.key().to_text() : "unknown", !cause.is_confident() || !explains};
 }
 
 Advice step_for_cause(const AdviceCase& about, const model::Diagnosis& cause) {
-  about.set_basis(basis_of(cause));
+  about.set_key(step_key_of(cause));
   if (!cause.is_known()) return without_known_cause(about, look_in_log(about));
   if (is_symptom(cause.kind) || cause.kind == CauseKind::kMemberDown)
     return after_cause(cause.text, look_in_log(about));
@@ -205,13 +205,13 @@ std::optional<Advice> end_stated_cause(const AdviceCase& about) {
         explain_log(about.facts, *member,
                     "Check its memory limit, and its log for large requests." + meanwhile(about));
   if (!step) return std::nullopt;
-  about.set_basis(basis_of(*cause));
+  about.set_key(step_key_of(*cause));
   return after_cause(cause->text, *std::move(step));
 }
 
 Advice find_why_slow(const AdviceCase& about) {
   const auto& cause = about.facts.cause;
-  about.set_basis(basis_of(cause));
+  about.set_key(step_key_of(cause));
   if (!cause.is_confident()) {
     if (auto step = bring_back_voters(about)) return *std::move(step);
   }

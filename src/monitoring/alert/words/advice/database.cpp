@@ -140,7 +140,7 @@ Advice delete_keys(const AdviceCase& about, std::string_view then) {
       filling.prefix.empty() ? "find out which keys are no longer needed"
                              : "delete unneeded keys under " + printable_line(filling.prefix),
       then);
-  about.set_basis({"keys " + filling.prefix});
+  about.set_key({"keys " + filling.prefix});
   return after_cause(filling.text, std::move(advice));
 }
 
@@ -161,7 +161,7 @@ std::string explain_promotion(const AdviceCase& about, const Members& learners) 
 // The commands of the space plan.
 Advice reclaim_space(const AdviceCase& about, bool disarms) {
   const auto& facts = about.facts;
-  about.set_basis({"old revisions " + facts.filling.last_written});
+  about.set_key({"old revisions " + facts.filling.last_written});
   const bool compacts = facts.space.compacts;
   const auto learners = promoted_learners(facts);
   std::vector<OwnCommand> commands;
@@ -438,7 +438,7 @@ model::Advice end_growth(const AdviceCase& about) {
   if (keys->is_rewritten() && about.revision > 0 &&
       (!facts.never_compacted || facts.run_by->is_kubernetes))
     step.text = "Compact now, then find out which client rewrites these keys so often.";
-  about.set_basis({keys->culprit});
+  about.set_key({keys->culprit});
   return step;
 }
 

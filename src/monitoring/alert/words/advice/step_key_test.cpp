@@ -1,4 +1,4 @@
-#include "alert/engine/basis.hpp"
+#include "alert/engine/step_key.hpp"
 
 #include <gtest/gtest.h>
 
@@ -7,49 +7,49 @@
 namespace etcdmon::alert {
 namespace {
 
-Basis basis_for(AdvisedCluster& cluster, const std::string& rule, std::string_view subject = "s2") {
-  Basis basis;
+StepKey key_for(AdvisedCluster& cluster, const std::string& rule, std::string_view subject = "s2") {
+  StepKey step_key;
   advise({.facts = cluster.facts,
           .access = cluster.access,
           .rule = rule,
           .subject = subject,
           .member = cluster["s2"].id,
           .revision = 480'000,
-          .basis = &basis});
-  return basis;
+          .step_key = &step_key});
+  return step_key;
 }
 
-TEST(Basis, OfAGrowthIsItsCulprit) {
+TEST(StepKey, OfAGrowthIsItsCulprit) {
   AdvisedCluster cluster;
   cluster.facts.growing = {{"/app/", "It grew.", "old revisions /app/"}};
-  EXPECT_EQ(basis_for(cluster, "PrefixGrowth", "/app/"), Basis{"old revisions /app/"});
+  EXPECT_EQ(key_for(cluster, "PrefixGrowth", "/app/"), StepKey{"old revisions /app/"});
 }
 
-TEST(Basis, OfAFullDatabaseIsItsRemedyAndItsCulprit) {
+TEST(StepKey, OfAFullDatabaseIsItsRemedyAndItsCulprit) {
   AdvisedCluster cluster;
-  EXPECT_EQ(basis_for(cluster, "AlarmNospace"), Basis{"old revisions "});
+  EXPECT_EQ(key_for(cluster, "AlarmNospace"), StepKey{"old revisions "});
   cluster.facts.filling = {.last_writes = "Most are jobs.", .last_written = "/jobs/"};
-  EXPECT_EQ(basis_for(cluster, "AlarmNospace"), Basis{"old revisions /jobs/"});
+  EXPECT_EQ(key_for(cluster, "AlarmNospace"), StepKey{"old revisions /jobs/"});
   cluster.facts.filling = {.prefix = "/reports/", .text = "/reports/ has about 30 MB."};
   cluster.facts.space.remedy = SpacePlan::Remedy::kLessData;
-  EXPECT_EQ(basis_for(cluster, "AlarmNospace"), Basis{"keys /reports/"});
+  EXPECT_EQ(key_for(cluster, "AlarmNospace"), StepKey{"keys /reports/"});
   cluster.facts.space = {};
   cluster.facts.filling = {.repair = {.text = "The monitor is repairing it.", .command = "list"}};
-  EXPECT_EQ(basis_for(cluster, "AlarmNospace"), Basis{});
+  EXPECT_EQ(key_for(cluster, "AlarmNospace"), StepKey{});
 }
 
-TEST(Basis, OfSlowRequestsIsTheirCause) {
+TEST(StepKey, OfSlowRequestsIsTheirCause) {
   AdvisedCluster cluster;
-  EXPECT_TRUE(basis_for(cluster, "HighLatency").is_tentative);
+  EXPECT_TRUE(key_for(cluster, "HighLatency").is_tentative);
   cluster.facts.cause = {
       .kind = model::CauseKind::kDisk, .text = "The disk of s1 is slow.", .members = {"s1"}};
-  EXPECT_EQ(basis_for(cluster, "HighLatency"), (Basis{"disk s1: ", true}));
+  EXPECT_EQ(key_for(cluster, "HighLatency"), (StepKey{"disk s1: ", true}));
   cluster.facts.cause.certainty = model::Certainty::kLikely;
   cluster.facts.cause.text = "s1 has a slow disk.";
-  EXPECT_EQ(basis_for(cluster, "HighLatency"), Basis{"disk s1: "}) << "whatever its words";
+  EXPECT_EQ(key_for(cluster, "HighLatency"), StepKey{"disk s1: "}) << "whatever its words";
   cluster.facts.cause.kind = model::CauseKind::kMemberDown;
-  EXPECT_TRUE(basis_for(cluster, "HighLatency").is_tentative);
-  EXPECT_EQ(basis_for(cluster.down("s2"), "MemberUnreachable"), Basis{});
+  EXPECT_TRUE(key_for(cluster, "HighLatency").is_tentative);
+  EXPECT_EQ(key_for(cluster.down("s2"), "MemberUnreachable"), StepKey{});
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-#include "alert/problem/record/course.hpp"
+#include "alert/problem/record/phases.hpp"
 
 #include <algorithm>
 #include <chrono>

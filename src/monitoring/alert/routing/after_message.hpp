@@ -1,4 +1,4 @@
-// alert/routing/next_told.hpp: what a reader believes after a message. Pure.
+// alert/routing/after_message.hpp: what a reader believes after a message. Pure.
 #pragma once
 
 #include <vector>
@@ -13,7 +13,7 @@ struct Listing {
   bool is_good_news = false;
 };
 /// A message shows the alert as firing.
-Told& note_listed(Item item, Listing listing, const Policy& policy, Now now, Reader& reader);
+SentProblem& note_listed(Item item, Listing listing, const Policy& policy, Now now, Reader& reader);
 /// The same for all that a message lists.
 void note_listed(const Differences& difference, const Policy& policy, Now now, Reader& reader);
 

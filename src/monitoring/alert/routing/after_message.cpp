@@ -1,4 +1,4 @@
-#include "alert/routing/next_told.hpp"
+#include "alert/routing/after_message.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -17,7 +17,7 @@ constexpr std::chrono::minutes kShortestKept{2};
 // For this long after an outage, a message says "works again" to a reader who has missed its end.
 constexpr std::chrono::hours kOutageRecalled{1};
 
-void add_answer(const Basis& answer, std::vector<std::string>& sent) {
+void add_answer(const StepKey& answer, std::vector<std::string>& sent) {
   if (answer.text.empty()) return;
   // A more specific answer replaces the general one, which would agree with any other culprit too.
   if (sent.empty() || !answer.agrees_with(sent.back()))
@@ -27,17 +27,17 @@ void add_answer(const Basis& answer, std::vector<std::string>& sent) {
   if (sent.size() > kMostAnswers) sent.erase(sent.begin());
 }
 
-bool has_open_alert(const Told& told) {
+bool has_open_alert(const SentProblem& told) {
   return std::ranges::any_of(told.alerts, &ShownAlert::is_open);
 }
 
-void begin_anew(Told& told, const Policy& policy, Now now) {
+void begin_anew(SentProblem& told, const Policy& policy, Now now) {
   const bool is_relapse =
-      told.belief == Belief::kEnded && now.steady - told.at.steady < policy.dedup_window;
-  told = {.belief = Belief::kListed, .since = now.wall, .at = told.at, .is_relapse = is_relapse};
+      told.shown_as == ShownAs::kEnded && now.steady - told.at.steady < policy.dedup_window;
+  told = {.shown_as = ShownAs::kListed, .since = now.wall, .at = told.at, .is_relapse = is_relapse};
 }
 
-ShownAlert& show(Item item, const Policy& policy, Told& told) {
+ShownAlert& show(Item item, const Policy& policy, SentProblem& told) {
   const auto& id = item.alert->id();
   std::erase_if(told.alerts,
                 [&id](const ShownAlert& one) { return !one.is_open() && one.id == id; });
@@ -68,7 +68,7 @@ bool is_implied(Item item, const std::vector<Item>& listed, const Policy& policy
 
 // Whether the next message about the cluster may refer to the one that `told` is from: "Not
 // resolved" does, and so does "works again".
-bool is_referred_to(const Told& told, const ProblemRecord& own, const Reader& reader,
+bool is_referred_to(const SentProblem& told, const ProblemRecord& own, const Reader& reader,
                     Timer& timer) {
   if (reader.last_message(own.cluster) > told.at.wall) return false;
   if (own.outage_ended_at >= told.at.wall &&
@@ -117,16 +117,16 @@ class EndWriter {
       if (left != nullptr && difference_.listed.empty() && !policy_.is_pager() &&
           left->is_open_in(*policy_.group) && (policy_.is_program() || is_muted(problem)) &&
           !is_open_elsewhere(*left))
-        reader_.change(problem).belief = Belief::kDropped;
+        reader_.change(problem).shown_as = ShownAs::kDropped;
     }
     return std::move(ends_);
   }
 
  private:
   bool is_muted(const RoutedProblem& problem) const {
-    return std::ranges::count(problem.alerts, Reach::kMuted, &RoutedAlert::reach) > 0;
+    return std::ranges::count(problem.alerts, Placement::kMuted, &RoutedAlert::placement) > 0;
   }
-  bool is_open_elsewhere(const Told& told) const {
+  bool is_open_elsewhere(const SentProblem& told) const {
     return std::ranges::any_of(told.alerts, [this](const ShownAlert& one) {
       return one.is_open() && !one.is_in(*policy_.group);
     });
@@ -150,7 +150,7 @@ class EndWriter {
       const bool goes_on = continues(item, policy_, now_.wall);
       if (goes_on && !is_listed) continue;
       shown.state = State::kClosed;
-      if (told.belief == Belief::kListed || (goes_on && !policy_.is_program())) continue;
+      if (told.shown_as == ShownAs::kListed || (goes_on && !policy_.is_program())) continue;
       ends_.push_back({item, shown.highest, goes_on});
       has_ended = has_ended || !goes_on;
     }
@@ -161,7 +161,7 @@ class EndWriter {
         shown.state = State::kClosed;
     }
     if (has_open_alert(told) || is_listed) return;
-    told.belief = has_ended ? Belief::kEnded : Belief::kDropped;
+    told.shown_as = has_ended ? ShownAs::kEnded : ShownAs::kDropped;
     told.at = now_;
   }
 
@@ -176,10 +176,11 @@ class EndWriter {
 
 }  // namespace
 
-Told& note_listed(Item item, Listing listing, const Policy& policy, Now now, Reader& reader) {
+SentProblem& note_listed(Item item, Listing listing, const Policy& policy, Now now,
+                         Reader& reader) {
   auto& told = reader.change(*item.problem);
   if (!told.is_shown() && !has_open_alert(told)) begin_anew(told, policy, now);
-  if (!listing.is_implied || told.belief != Belief::kListed) told.belief = Belief::kKnown;
+  if (!listing.is_implied || told.shown_as != ShownAs::kListed) told.shown_as = ShownAs::kKnown;
   const auto& report = item.report();
   told.incident = report.incident.key;
   told.incident_id = report.incident.id;
@@ -265,7 +266,7 @@ void forget_settled(const Policy& policy, Timer& timer, Reader& reader) {
     const auto* const told = reader.told(problem);
     if (told == nullptr || told->is_known() || !told->is_in(*policy.group)) continue;
     const auto is_settled = [&](const ShownAlert& shown) {
-      return !shown.is_open() || (told->belief == Belief::kListed &&
+      return !shown.is_open() || (told->shown_as == ShownAs::kListed &&
                                   problem.alert(shown.id).report->phase == Phase::kOver);
     };
     if (!problem.stands_alone() && is_referred_to(*told, *problem.record, reader, timer)) continue;

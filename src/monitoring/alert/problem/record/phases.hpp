@@ -1,4 +1,4 @@
-// alert/problem/record/course.hpp: whether a problem is present or over, and how long it has
+// alert/problem/record/phases.hpp: whether a problem is present or over, and how long it has
 // lasted. Pure.
 #pragma once
 

@@ -1,5 +1,6 @@
-// alert/routing/told.hpp: what a channel has been told about a problem. It is saved in the same
-// transaction as the message that changes it, so a restart neither repeats nor forgets a message.
+// alert/routing/sent_problem.hpp: what a channel has been told about a problem. It is saved in the
+// same transaction as the message that changes it, so a restart neither repeats nor forgets a
+// message.
 #pragma once
 
 #include <algorithm>
@@ -44,7 +45,7 @@ struct ShownAlert {
   Stage stage{};  ///< as the reader believes it
   /// In all messages since the alert fired. The message about its end has this one.
   model::Severity highest = model::Severity::kInfo;
-  /// Basis::text of each next step that was sent since the alert fired, the oldest first.
+  /// StepKey::text of each next step that was sent since the alert fired, the oldest first.
   std::vector<std::string> answers{};
   promql::Labels labels{};  ///< only at Alertmanager, which identifies an alert by them
 
@@ -63,8 +64,8 @@ struct Page {
   bool operator==(const Page&) const = default;
 };
 
-/// What the readers of a channel believe about a problem.
-enum class Belief : std::uint8_t {
+/// What the messages to a channel have last said about a problem.
+enum class ShownAs : std::uint8_t {
   kKnown,    ///< it lasts
   kListed,   ///< it has only been listed beside its cause, so people need no end of it
   kDropped,  ///< good news has left it out, so it is news again if it is present later
@@ -77,8 +78,8 @@ enum class Delivery : std::uint8_t {
   kDue,      ///< it was given up, and the channel works again
 };
 
-struct Told {
-  Belief belief = Belief::kKnown;
+struct SentProblem {
+  ShownAs shown_as = ShownAs::kKnown;
   std::vector<ShownAlert> alerts{};  ///< never empty
   /// As in NotifiedAlert, in the last message. Its end belongs to the same thread.
   std::string incident{};
@@ -91,9 +92,9 @@ struct Told {
   Delivery delivery = Delivery::kAssumed;
   Page page{};  ///< only at pagers
 
-  bool is_known() const { return belief == Belief::kKnown; }
+  bool is_known() const { return shown_as == ShownAs::kKnown; }
   /// The channel shows it as firing.
-  bool is_shown() const { return belief == Belief::kKnown || belief == Belief::kListed; }
+  bool is_shown() const { return shown_as == ShownAs::kKnown || shown_as == ShownAs::kListed; }
   /// The worst that the reader believes of its open alerts.
   model::Impact impact() const {
     auto worst = model::Impact::kNone;
@@ -129,7 +130,7 @@ struct ReaderId {
 /// A problem, and who has been told of it.
 struct NotifiedProblem {
   ProblemPtr record;  ///< has a report for each ShownAlert
-  std::map<ReaderId, Told> told{};
+  std::map<ReaderId, SentProblem> told{};
 };
 
 struct ProblemId {

@@ -1,4 +1,4 @@
-// alert/problem/alert_course.hpp: the part of the ProblemBook that incidents read: the start, the
+// alert/problem/problem_change.hpp: the part of the ProblemBook that incidents read: the start, the
 // end and the cause of the problem of each alert that fires. Pure but for its state.
 #pragma once
 
@@ -16,15 +16,16 @@
 namespace etcdmon::alert {
 
 /// A change in the problem of one alert.
-struct Course {
-  enum class Change : std::uint8_t {
+struct ProblemChange {
+  enum class Kind : std::uint8_t {
     kFires,      ///< its alert has begun to fire, or has another severity or text
     kContinues,  ///< its alert had no event, and usually has only a new value
     kResolves,
-    kIsReplaced,  ///< it has ended, and the next Course is another fault that has the same alert
+    kIsReplaced,  ///< it has ended, and the next ProblemChange is another fault that has the same
+                  ///< alert
   };
 
-  Change change = Change::kFires;
+  Kind kind = Kind::kFires;
   /// For its labels and texts. It is valid until the engine or its events change.
   const model::Alert* alert = nullptr;
   /// It has `until` as soon as its rule no longer finds it. It keeps its first cause.
@@ -34,13 +35,13 @@ struct Course {
   std::optional<WallTime> outage_since{};
 };
 
-class AlertCourses {
+class FiringProblems {
  public:
   /// See ProblemBook::follow().
-  std::vector<Course> follow(std::span<const model::AlertEvent> events, const EngineState& alerts,
-                             Now now);
+  std::vector<ProblemChange> follow(std::span<const model::AlertEvent> events,
+                                    const EngineState& alerts, Now now);
   /// See ProblemBook::resume().
-  std::vector<Course> resume(const EngineState& alerts, Now now);
+  std::vector<ProblemChange> resume(const EngineState& alerts, Now now);
 
  private:
   struct Firing {
@@ -48,9 +49,9 @@ class AlertCourses {
     std::optional<WallTime> fired_at;
   };
 
-  void note_firing(Course::Change change, const model::Alert& alert, Now now,
-                   std::vector<Course>& changes);
-  Course end(Course::Change change, const model::Alert& alert, WallTime until);
+  void note_firing(ProblemChange::Kind kind, const model::Alert& alert, Now now,
+                   std::vector<ProblemChange>& changes);
+  ProblemChange end(ProblemChange::Kind kind, const model::Alert& alert, WallTime until);
 
   /// By alert id. Users' alerts have no causes, and thousands may fire, so they are not kept.
   std::map<std::string, Firing> firing_;

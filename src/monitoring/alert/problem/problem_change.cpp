@@ -1,4 +1,4 @@
-#include "alert/problem/alert_course.hpp"
+#include "alert/problem/problem_change.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -10,9 +10,9 @@ namespace etcdmon::alert {
 
 namespace {
 
-Course course_from(Course::Change change, const model::Alert& alert) {
-  Course course{.change = change, .alert = &alert, .problem = problem_of(alert, nullptr)};
-  auto& problem = course.problem;
+ProblemChange change_of(ProblemChange::Kind kind, const model::Alert& alert) {
+  ProblemChange change{.kind = kind, .alert = &alert, .problem = problem_of(alert, nullptr)};
+  auto& problem = change.problem;
   problem.fires = true;
   problem.until = alert.cleared_at;
   // A silent host and disks that pause are never confirmed, but they tell faults apart.
@@ -21,28 +21,28 @@ Course course_from(Course::Change change, const model::Alert& alert) {
                 (cause->kind == CauseKind::kDisk && ref_of(problem).kind == kinds::kFlapping)))
     problem.confirmed_cause = cause->key();
   if (stops_writes(alert.rule))
-    course.outage_since = alert.returned_at.value_or(alert.pending_since);
-  return course;
+    change.outage_since = alert.returned_at.value_or(alert.pending_since);
+  return change;
 }
 
 // A diagnosis may fade before its problem does, and the next fault does not take over an incident.
 // A host that returns refuses connections at first.
-void continue_course(const Problem& earlier, WallTime now, Course& course) {
-  auto& problem = course.problem;
+void continue_problem(const Problem& earlier, WallTime now, ProblemChange& change) {
+  auto& problem = change.problem;
   const auto& known = earlier.confirmed_cause;
-  course.has_later_cause = is_next_fault(problem, earlier, now);
+  change.has_later_cause = is_next_fault(problem, earlier, now);
   if (known && (!problem.confirmed_cause || known->culprit == model::culprits::kHost ||
-                course.has_later_cause))
+                change.has_later_cause))
     problem.confirmed_cause = known;
   problem.since = std::min(problem.since, earlier.since);
 }
 
 }  // namespace
 
-std::vector<Course> AlertCourses::follow(std::span<const model::AlertEvent> events,
-                                         const EngineState& alerts, Now now) {
-  using enum Course::Change;
-  std::vector<Course> changes;
+std::vector<ProblemChange> FiringProblems::follow(std::span<const model::AlertEvent> events,
+                                                  const EngineState& alerts, Now now) {
+  using enum ProblemChange::Kind;
+  std::vector<ProblemChange> changes;
   changes.reserve(events.size());
   for (const auto& event : events) {
     const auto& alert = event.alert;
@@ -64,7 +64,7 @@ std::vector<Course> AlertCourses::follow(std::span<const model::AlertEvent> even
   return changes;
 }
 
-std::vector<Course> AlertCourses::resume(const EngineState& alerts, Now now) {
+std::vector<ProblemChange> FiringProblems::resume(const EngineState& alerts, Now now) {
   std::vector<const model::Alert*> firing;
   for (const auto& [id, record] : alerts) {
     if (record.alert.state == model::AlertState::kFiring) firing.push_back(&record.alert);
@@ -73,30 +73,32 @@ std::vector<Course> AlertCourses::resume(const EngineState& alerts, Now now) {
   std::ranges::stable_sort(firing, {}, [](const model::Alert* alert) {
     return alert->firing_since.value_or(alert->pending_since);
   });
-  std::vector<Course> changes;
-  for (const auto* const alert : firing) note_firing(Course::Change::kFires, *alert, now, changes);
+  std::vector<ProblemChange> changes;
+  for (const auto* const alert : firing)
+    note_firing(ProblemChange::Kind::kFires, *alert, now, changes);
   return changes;
 }
 
-void AlertCourses::note_firing(Course::Change change, const model::Alert& alert, Now now,
-                               std::vector<Course>& changes) {
-  auto course = course_from(change, alert);
+void FiringProblems::note_firing(ProblemChange::Kind kind, const model::Alert& alert, Now now,
+                                 std::vector<ProblemChange>& changes) {
+  auto change = change_of(kind, alert);
   if (const auto known = firing_.find(alert.id); known == firing_.end()) {
-    course.change = Course::Change::kFires;
+    change.kind = ProblemChange::Kind::kFires;
   } else if (known->second.fired_at < alert.firing_since) {
-    changes.push_back(end(Course::Change::kIsReplaced, alert, alert.pending_since));
-    course.change = Course::Change::kFires;
+    changes.push_back(end(ProblemChange::Kind::kIsReplaced, alert, alert.pending_since));
+    change.kind = ProblemChange::Kind::kFires;
   } else {
-    continue_course(known->second.problem, now.wall, course);
+    continue_problem(known->second.problem, now.wall, change);
   }
-  if (course.problem.meaning != nullptr)
-    firing_.insert_or_assign(alert.id, Firing{course.problem, alert.firing_since});
-  changes.push_back(std::move(course));
+  if (change.problem.meaning != nullptr)
+    firing_.insert_or_assign(alert.id, Firing{change.problem, alert.firing_since});
+  changes.push_back(std::move(change));
 }
 
-Course AlertCourses::end(Course::Change change, const model::Alert& alert, WallTime until) {
-  auto course = course_from(change, alert);
-  auto& problem = course.problem;
+ProblemChange FiringProblems::end(ProblemChange::Kind kind, const model::Alert& alert,
+                                  WallTime until) {
+  auto change = change_of(kind, alert);
+  auto& problem = change.problem;
   if (const auto known = firing_.extract(alert.id)) {
     problem.since = known.mapped().problem.since;
     problem.severity = known.mapped().problem.severity;
@@ -105,7 +107,7 @@ Course AlertCourses::end(Course::Change change, const model::Alert& alert, WallT
   problem.until = until;
   problem.fires = false;
   problem.is_hidden = false;
-  return course;
+  return change;
 }
 
 }  // namespace etcdmon::alert
