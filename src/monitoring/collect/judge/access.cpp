@@ -34,10 +34,10 @@ bool is_lasting_refusal(const Error& error, std::uint32_t refusals, bool is_sett
 std::optional<Error> refusal_of(const model::MemberFacts& facts, const MemberMemory& member,
                                 SteadyTime now) {
   const auto& reach = member.reach;
-  const bool is_settled = settled_at(reach, now);
+  const bool is_settled = settled_at(member, now);
   if (reach.reach == Reach::kNotAuthorised &&
       (!facts.pulse || facts.pulse->ok() ||
-       is_lasting_refusal(*facts.pulse->error, reach.error_answers, is_settled)))
+       is_lasting_refusal(*facts.pulse->error, reach.requests.error_answers, is_settled)))
     return reach.error;
   for (const auto& [read, memory] : {std::tie(facts.linearizable_read, member.linearizable),
                                      std::tie(facts.serializable_read, member.serializable)}) {
@@ -78,7 +78,7 @@ bool may_wait_for_leader(const CheckContext& context, std::size_t member) {
   const auto leader = id ? context.input.index_of(*id) : std::nullopt;
   if (!leader || *leader == member) return false;
   const auto& reach = context.memory.members[*leader].reach;
-  return reach.reach != Reach::kReachable || reach.requests.is_slow(context.input.now);
+  return reach.reach != Reach::kReachable || reach.requests.window.is_slow(context.input.now);
 }
 
 bool was_reported(const CheckContext& context, Check check, const Subject& subject) {
@@ -236,12 +236,7 @@ void report_access(const CheckContext& context, VerdictCollector& verdicts) {
     const auto& reach = members[i].reach;
     const bool is_prompt = reach.reach == Reach::kReachable || reach.reach == Reach::kNotAuthorised;
     const bool answers = is_prompt || reach.reach == Reach::kSuspect;
-    // A read from before the end of an outage has waited for that.
-    const auto& read = facts.linearizable_read;
-    if (is_prompt && read && read->rtt() - reach.distance > kSlowRead &&
-        read->sent > std::max(members[i].linearizable.sent, context.memory.quorum.unavailable_at))
-      members[i].reach.requests.add_slow(read->finished);
-    count_failures(read, reach, answers, now, members[i].linearizable);
+    count_failures(facts.linearizable_read, reach, answers, now, members[i].linearizable);
     count_failures(facts.serializable_read, reach, answers, now, members[i].serializable);
     // A late pulse causes a scrape with a short timeout.
     count_failures(facts.scrape, reach, is_prompt, now, members[i].scrape);

@@ -69,7 +69,7 @@ void report_member(const CheckContext& context, std::size_t i, VerdictCollector&
          fmt::format("This monitor uses {} instead: {}.", facts.endpoint, facts.fallback_reason),
          {}});
   }
-  if (facts.endpoint.empty() && reach.reach == Reach::kUnknown && reach.has_run) {
+  if (facts.endpoint.empty() && reach.reach == Reach::kUnknown && reach.witness.has_run) {
     verdicts.add(
         {Check::kAdvertisedUnreachable, Severity::kInfo, id, subject.label,
          fmt::format("{} is not monitored: {}.", name, reach.reason),

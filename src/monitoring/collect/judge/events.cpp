@@ -98,7 +98,7 @@ void add_reach_events(const Subject& subject, MemberMemory& member, EventRecorde
   const auto connects = subject.facts->connection.connects;
   const bool reconnected = connects > member.reported.connects && member.reported.connects > 0 &&
                            subject.facts->connection.last_ended;
-  const bool only_for_monitor = reach.is_heard && !reach.is_own_silence;
+  const bool only_for_monitor = reach.witness.is_heard && !reach.is_own_silence;
   const bool news = !member.reported.down || (only_for_monitor && !member.reported.peers_see_it);
   if (down && news) {
     recorder.add_for(EventKind::kMemberDown, Severity::kWarning, subject,

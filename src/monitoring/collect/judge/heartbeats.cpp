@@ -98,7 +98,8 @@ std::optional<SteadyTime> links_stable_since(const Links& links) {
     const auto& reach = links.member(row).reach;
     if (reach.reach == model::Reach::kSuspect) return std::nullopt;
     if (links.alive[row]) {
-      if (reach.disturbed_at) since = std::max(since, *reach.disturbed_at + kLinksSettle);
+      if (const auto at = disturbed_at(links.member(row)))
+        since = std::max(since, *at + kLinksSettle);
     } else if (is_proven_dead(reach)) {
       since = std::max(since, reach.since);
     } else {

@@ -159,7 +159,7 @@ void align_memory(const JudgeInput& input, JudgeState& state) {
     const bool joined =
         !known_list.empty() &&
         std::ranges::find(known_list, fresh.id, &model::MemberEntry::id) == known_list.end();
-    if (joined) fresh.reach.disturbed_at = input.now;
+    if (joined) fresh.reach.absence.connected_at = input.now;
     aligned.push_back(std::move(fresh));
   }
   state.members = std::move(aligned);
@@ -216,7 +216,7 @@ bool is_unresponsive(model::Reach reach) {
 
 bool is_proven_dead(const ReachMemory& reach) {
   return reach.is_gone || reach.is_starting ||
-         (reach.reach == model::Reach::kHung && !reach.is_forwarded) ||
+         (reach.reach == model::Reach::kHung && !reach.requests.is_forwarded) ||
          (reach.reach == model::Reach::kUnreachable && reach.cause == Cause::kRefused);
 }
 

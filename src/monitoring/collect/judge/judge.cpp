@@ -23,7 +23,7 @@ std::optional<bool> member_health(const Subject& subject, const MemberMemory& me
   if (unhealthy || has_expired_certificate(subject, now)) return false;
   // Its peers know that it runs, but not how it is.
   const auto& reach = memory.reach;
-  if (reach.is_heard || reach.undecided) return std::nullopt;
+  if (reach.witness.is_heard || reach.witness.undecided) return std::nullopt;
   if (reach.reach == Reach::kNotAuthorised)
     return subject.facts->metrics ? subject.facts->metrics->has_leader : std::nullopt;
   if (is_unresponsive(reach.reach)) return false;
@@ -54,7 +54,7 @@ std::vector<model::MemberAssessment> assess_members(const CheckContext& context,
     member.leader = context.leader.leader && *context.leader.leader == member.id;
     member.healthy = member_health(subject, memory, context.input.observation.at.wall, verdicts);
     member.state = judge_member(context, i, verdicts);
-    member.distance = memory.reach.distance;
+    member.distance = memory.reach.requests.distance;
     member.receives_snapshot = receives_snapshot(context.input, context.memory.members, member.id);
     member.has_lossy_link = has_lossy_link;
     member.restarts_15m = memory.starts.recent.size();
@@ -91,7 +91,7 @@ std::optional<bool> cluster_health(const CheckContext& context,
   if (context.quorum.has_quorum != true || !context.leader.leader) return std::nullopt;
   const auto& members = context.memory.members;
   const bool is_new = std::ranges::all_of(members, [&context](const MemberMemory& member) {
-    return member.reach.first_judged > context.input.now - kFirstProofTakes;
+    return member.reach.requests.first_judged > context.input.now - kFirstProofTakes;
   });
   for (std::size_t i = 0; i < members.size(); ++i) {
     const auto& state = members[i].state;
@@ -121,7 +121,8 @@ Judgement judge(JudgeStatePtr state, const model::Observation& observation,
   remember_labels(input, state->labels);
   remember_answers(input, state->members);
   remember_pages(input, state->members);
-  judge_distances(input, state->members);
+  remember_requests(input, state->members);
+  remember_witnesses(input, state->members);
   judge_reach(input, state->members, state->monitor);
   judge_starts(input, state->members);
 
@@ -131,12 +132,14 @@ Judgement judge(JudgeStatePtr state, const model::Observation& observation,
   find_undecided(input, state->monitor, state->members);
   find_heard(input, state->members);
   find_waiting(input, state->members);
+  add_peer_ports(input, state->members);
   assessment.leader = judge_leader(input, state->members, state->quorum, state->leader);
   auto& commits = state->quorum.commits;
   remember_commits(input, state->members, state->leader, commits);
   remember_log_progress(input, state->members, state->quorum.progress);
   assessment.quorum =
       judge_quorum(input, state->members, state->monitor, state->leader, state->quorum);
+  count_slow_reads(input, state->quorum, state->members);
   assessment.peers = peer_matrix(input, state->members, state->leader, state->links);
   assessment.partition =
       judge_partition(input, state->members, state->leader, assessment.peers, state->links);

@@ -37,7 +37,7 @@ bool names_dead_leader(const JudgeInput& input, std::span<const MemberMemory> me
                        const model::StatusSample& status) {
   const auto index = input.index_of(status.leader);
   if (!index || !is_proven_dead(members[*index].reach)) return false;
-  const auto down = members[*index].reach.down_since;
+  const auto down = members[*index].reach.absence.down_since;
   return down && status.sent < *down + input.two_election_timeouts();
 }
 

@@ -26,10 +26,9 @@ bool failures_grew(const PageMemory& page, MemberId to) {
 // inactive peer may only show a reconnect: later pages or the other end must confirm the cut.
 LinkState reported_state(const JudgeInput& input, const MemberMemory& from,
                          const MemberMemory& to) {
-  if (!reports_peers(input, from) || !settled_at(to.reach, from.page.at))
-    return LinkState::kUnknown;
-  const bool comparable = from.page.previous_at && settled_at(from.reach, *from.page.previous_at) &&
-                          settled_at(to.reach, *from.page.previous_at);
+  if (!reports_peers(input, from) || !settled_at(to, from.page.at)) return LinkState::kUnknown;
+  const bool comparable = from.page.previous_at && settled_at(from, *from.page.previous_at) &&
+                          settled_at(to, *from.page.previous_at);
   // After a late failure of one request, etcd counts the peer as inactive until it opens a new
   // stream, although the present ones work.
   const bool receives = comparable && grew(from.page, to.id, &Peer::received_bytes_total) &&
@@ -40,7 +39,7 @@ LinkState reported_state(const JudgeInput& input, const MemberMemory& from,
   const auto quiet = std::ranges::find(from.page.inactive, to.id, &InactivePeer::id);
   const bool lasts = comparable && quiet != from.page.inactive.end() &&
                      from.page.at - quiet->since >= kLeastSilence;
-  const bool other_end = reports_peers(input, to) && settled_at(from.reach, to.page.at) &&
+  const bool other_end = reports_peers(input, to) && settled_at(from, to.page.at) &&
                          !is_active(find_peer(to.page.peers, from.id));
   return lasts || other_end ? LinkState::kCut : LinkState::kSuspect;
 }
@@ -113,14 +112,23 @@ bool misses_answers(const model::MemberFacts& leader, const MemberMemory& memory
              std::max(received->unchanged_since, memory.answer.leader_since) + kLeastSilence;
 }
 
-bool settled_at(const ReachMemory& reach, SteadyTime at) {
-  return !reach.disturbed_at || at >= *reach.disturbed_at + kLinksSettle;
+std::optional<SteadyTime> disturbed_at(const MemberMemory& member) {
+  const auto& absence = member.reach.absence;
+  const auto restarted_at = std::max(member.starts.counted_at, member.reach.witness.stopped_at);
+  auto streams_work_at = absence.returned_at;
+  // A new process has new streams, which need no retransmission.
+  if (restarted_at < streams_work_at) *streams_work_at += absence.backoff;
+  return std::max({absence.connected_at, restarted_at, streams_work_at});
+}
+
+bool settled_at(const MemberMemory& member, SteadyTime at) {
+  const auto disturbed = disturbed_at(member);
+  return !disturbed || at >= *disturbed + kLinksSettle;
 }
 
 bool reports_peers(const JudgeInput& input, const MemberMemory& member) {
   return is_alive(member.reach.reach) && member.page.at != SteadyTime{} &&
-         input.now - member.page.at <= input.max_page_age() &&
-         settled_at(member.reach, member.page.at);
+         input.now - member.page.at <= input.max_page_age() && settled_at(member, member.page.at);
 }
 
 bool is_leaderless(const JudgeInput& input, std::size_t subject, const MemberMemory& member) {
@@ -128,7 +136,7 @@ bool is_leaderless(const JudgeInput& input, std::size_t subject, const MemberMem
   return has_fresh_status(input, input.subjects[subject], member) && answer.leader.none() &&
          answer.agreeing >= kSteadyAnswers &&
          input.now - answer.leader_since >= Duration(input.options.election_timeout) &&
-         settled_at(member.reach, input.now);
+         settled_at(member, input.now);
 }
 
 Duration silence_limit(const JudgeInput& input) {
@@ -142,7 +150,7 @@ std::optional<Duration> raft_silence(const JudgeInput& input, MemberMemories mem
   const auto received = std::ranges::find(receiver.page.received, sender.id, &ReceivedBytes::id);
   if (received == receiver.page.received.end() || !reports_peers(input, receiver))
     return std::nullopt;
-  if (!settled_at(sender.reach, receiver.page.at)) return std::nullopt;
+  if (!settled_at(sender, receiver.page.at)) return std::nullopt;
   // Its process may be about to end.
   if (sender.reach.reach == Reach::kSuspect) return std::nullopt;
   const bool one_leads =
@@ -173,181 +181,6 @@ void remember_pages(const JudgeInput& input, std::span<MemberMemory> members) {
     remember_inactive(*metrics, page);
     remember_received(*metrics, page);
     remember_sample(*input.subjects[i].facts, page);
-  }
-}
-
-namespace {
-
-// What the peers of a member report since the monitor lost it.
-struct PeerReports {
-  bool active = true;           ///< all that report count it as an active peer
-  bool answers_probes = false;  ///< one of them measured round trips to it
-  bool sends_messages = false;  ///< one of them received raft messages from it
-};
-
-// A published port accepts a connection, and closes it if the member refuses.
-bool is_not_listening(const ReachMemory& lost) {
-  return lost.cause == Cause::kRefused || (lost.is_forwarded && lost.cause == Cause::kReset);
-}
-
-// Earlier pages of its peers say nothing about a member that the monitor has lost.
-SteadyTime evidence_since(const ReachMemory& lost) {
-  return std::max(*lost.down_since, lost.not_well_since + kLastMessages);
-}
-
-PeerReports reports_of_peers(const JudgeInput& input, MemberMemories members,
-                             const MemberMemory& lost) {
-  PeerReports reports;
-  const auto since = evidence_since(lost.reach);
-  for (const auto& peer : members) {
-    const auto& page = peer.page;
-    // Ignore pages that were scraped before the monitor lost the member.
-    if (&peer == &lost || !reports_peers(input, peer)) continue;
-    if (!page.previous_at || *page.previous_at < since) continue;
-    const bool active = is_active(find_peer(page.peers, lost.id));
-    reports.active = reports.active && active;
-    reports.answers_probes =
-        reports.answers_probes || probes_succeeded_since(page, lost.id, *lost.reach.down_since);
-    const bool may_have_stopped =
-        is_not_listening(lost.reach) &&
-        (!active || (lost.reach.closed_at && page.at < *lost.reach.closed_at + kShutdownTakes));
-    reports.sends_messages =
-        reports.sends_messages ||
-        (!may_have_stopped && grew(page, lost.id, &Peer::received_bytes_total));
-  }
-  return reports;
-}
-
-// If the host is silent, etcd may count its member as active for minutes.
-bool shows_live_host(Cause cause) {
-  return cause != Cause::kTimeout && cause != Cause::kUnreachable;
-}
-
-// The monitor should reach it soon after its peers do: a stopped process explains its failures.
-bool is_expected_back(const model::MemberFacts& facts, const ReachMemory& lost) {
-  const bool is_refused = is_not_listening(lost);
-  if (facts.answers > 0 && (is_refused || lost.cause == Cause::kTimeout)) return true;
-  return (is_refused || lost.is_gone) && !lost.has_broken_path;
-}
-
-// By their newest pages alone: these prove less than two pages that can be compared.
-bool is_active_for_all(const JudgeInput& input, MemberMemories members, const MemberMemory& lost) {
-  bool reported = false;
-  for (std::size_t i = 0; i < members.size(); ++i) {
-    const auto& peer = members[i];
-    if (&peer == &lost || !reports_peers(input, peer)) continue;
-    if (!is_active(find_peer(peer.page.peers, lost.id)) ||
-        probes_keep_failing(peer.page, lost.id) ||
-        misses_answers(*input.subjects[i].facts, peer, lost.id))
-      return false;
-    reported = true;
-  }
-  return reported;
-}
-
-// Followers exchange no raft messages, so only the leader soon shows that one of them works.
-bool has_only_followers_as_witnesses(const JudgeInput& input, MemberMemories members,
-                                     const MemberMemory& lost) {
-  for (std::size_t i = 0; i < members.size(); ++i) {
-    if (&members[i] == &lost || !reports_peers(input, members[i])) continue;
-    const MemberId leader = members[i].answer.leader;
-    if (leader.none() || leader == lost.id || leader == members[i].id) return false;
-  }
-  return true;
-}
-
-// Another member of the cluster answers at its address, so only its peers can report about it. They
-// need a leader: etcd 3.5 counts the members of a cluster that has failed as active for minutes.
-bool runs_at_unknown_address(const JudgeInput& input, MemberMemories members, std::size_t i) {
-  const auto has_leader = [&input](const MemberMemory& peer) {
-    const auto index = input.index_of(peer.id);
-    if (!index || !reports_peers(input, peer)) return false;
-    const auto& facts = *input.subjects[*index].facts;
-    return facts.status ? !facts.status->leader.none()
-                        : facts.metrics && facts.metrics->has_leader == true;
-  };
-  return members[i].reach.reach == Reach::kMisAddressed &&
-         input.subjects[i].facts->answered_cluster == input.observation.membership.cluster_id &&
-         std::ranges::any_of(members, has_leader) && is_active_for_all(input, members, members[i]);
-}
-
-}  // namespace
-
-void find_undecided(const JudgeInput& input, const MonitorMemory& monitor,
-                    std::span<MemberMemory> members) {
-  for (std::size_t i = 0; i < members.size(); ++i) {
-    auto& reach = members[i].reach;
-    reach.undecided = false;
-    if (!is_unresponsive(reach.reach) || reach.cause == Cause::kRefused || reach.is_gone ||
-        reach.is_starting)
-      reach.worked_for_peers = false;
-    if (!is_unresponsive(reach.reach) || reach.is_starting || !input.subjects[i].listed ||
-        !reach.down_since)
-      continue;
-    const auto reports = [&](const MemberMemory& peer) {
-      return &peer != &members[i] && reports_peers(input, peer);
-    };
-    // The monitor has lost its peers too, or has only just reached them again.
-    const auto is_back = [&](const MemberMemory& peer) {
-      return is_alive(peer.reach.reach) && input.now - peer.reach.since >= kMetricsNeededFor;
-    };
-    const auto& isolated = monitor.silent_since;
-    if (isolated && members.size() > 1 && *reach.down_since >= *isolated)
-      reach.worked_for_peers = !is_proven_dead(reach) || input.now - *isolated < kAllHung;
-    const bool has_no_witness =
-        std::ranges::none_of(members, reports) && std::ranges::none_of(members, is_back);
-    // Behind a published port, only a peer can tell a process that hangs from a cut path.
-    const bool may_be_cut_off = reach.reach == Reach::kHung && !is_proven_dead(reach) &&
-                                !reach.lost_by_peers_at && input.subjects[i].facts->answers > 0;
-    reach.worked_for_peers |= may_be_cut_off && has_no_witness && members.size() > 1;
-    // Messages may pause for a page, during an election for example.
-    const bool may_work =
-        reach.worked_for_peers || (!shows_live_host(reach.cause) && !reach.lost_by_peers_at &&
-                                   has_only_followers_as_witnesses(input, members, members[i]));
-    const bool is_still_active = may_work && !members[i].starts.failed.is_crash_loop() &&
-                                 is_active_for_all(input, members, members[i]);
-    reach.undecided = is_still_active || (reach.worked_for_peers && has_no_witness);
-    if (reach.undecided || reach.cause != Cause::kTimeout ||
-        input.now - *reach.down_since >= kPeersDecideWithin ||
-        is_silent_everywhere(input, members, i))
-      continue;
-    reach.undecided = std::ranges::any_of(members, [&](const MemberMemory& peer) {
-      return reports(peer) &&
-             (!peer.page.previous_at || *peer.page.previous_at < evidence_since(reach));
-    });
-  }
-}
-
-void find_heard(const JudgeInput& input, std::span<MemberMemory> members) {
-  for (std::size_t i = 0; i < members.size(); ++i) {
-    auto& reach = members[i].reach;
-    reach.is_heard = false;
-    reach.runs_by_peers |= runs_at_unknown_address(input, members, i);
-    if (!reach.down_since) {
-      reach.lost_by_peers_at.reset();
-      reach.has_broken_path = false;
-    }
-    if (!is_unresponsive(reach.reach) || !reach.down_since || !input.subjects[i].listed) continue;
-    // Its peers reach it after each start.
-    if (members[i].starts.failed.is_crash_loop() || reach.is_starting) continue;
-    const auto reports = reports_of_peers(input, members, members[i]);
-    // A suspended process keeps its connections but sends no messages.
-    reach.is_heard =
-        reports.sends_messages ||
-        (reach.reach == Reach::kUnreachable && reports.active && reports.answers_probes) ||
-        (input.subjects[i].facts->answers == 0 && shows_live_host(reach.cause) &&
-         is_active_for_all(input, members, members[i]));
-    if (!reach.is_heard && is_expected_back(*input.subjects[i].facts, reach) &&
-        is_lost_by_peers(input, members, members[i].id))
-      reach.lost_by_peers_at = input.now;
-    const Duration patience = reach.cause == Cause::kDns ? kReconnectTakes : kRunsAgainAfter;
-    if (reach.lost_by_peers_at && input.now - *reach.lost_by_peers_at < patience)
-      reach.is_heard = false;
-    reach.has_broken_path = reach.has_broken_path || reach.is_heard;
-    if (reach.is_heard || !reach.undecided) reach.worked_for_peers = reach.is_heard;
-    // When it starts again, its peers may notice that before the monitor does.
-    if (!reach.is_heard && (is_not_listening(reach) || reach.is_gone))
-      reach.disturbed_at = input.now;
   }
 }
 
@@ -414,7 +247,7 @@ Links make_links(const JudgeInput& input, MemberMemories members, const LeaderMe
     const auto subject = *input.index_of(id);
     links.rows.push_back(subject);
     links.alive.push_back(is_alive(members[subject].reach.reach) ||
-                          members[subject].reach.is_heard);
+                          members[subject].reach.witness.is_heard);
   }
   return links;
 }
@@ -466,7 +299,7 @@ bool needs_metrics_soon(const JudgeInput& input, MemberMemories members,
     const auto& samples = members[i].page.samples;
     wanted = wanted || (!samples.empty() && samples.back().at - samples.front().at < kFirstWindow);
     wanted = wanted || (input.subjects[i].listed && is_unresponsive(reach.reach) &&
-                        !reach.is_heard && reach.cause != Cause::kRefused);
+                        !reach.witness.is_heard && reach.cause != Cause::kRefused);
   }
   if (!wanted) {
     links.metrics_needed_since.reset();

@@ -18,8 +18,10 @@ bool grew(const PageMemory& page, MemberId to, double Peer::* counter);
 /// True if the member leads, and its page shows that `id` no longer answers its heartbeats.
 bool misses_answers(const model::MemberFacts& leader, const MemberMemory& memory, MemberId id);
 
+/// When it last started, was added, or lost a connection. Its links say nothing for some time then.
+std::optional<SteadyTime> disturbed_at(const MemberMemory& member);
 /// True if the member's links had kLinksSettle without a disturbance before `at`.
-bool settled_at(const ReachMemory& reach, SteadyTime at);
+bool settled_at(const MemberMemory& member, SteadyTime at);
 /// True if this member's last page is recent enough to show the present state of its links.
 bool reports_peers(const JudgeInput& input, const MemberMemory& member);
 /// True if the member has known no leader for longer than an election takes.

@@ -35,7 +35,7 @@ bool do_requests_fail(const CheckContext& context, std::size_t i,
   const auto proves_it = [&member](const model::Verdict& verdict) {
     return verdict.member == member.id && model::fails_requests(verdict);
   };
-  const bool runs = is_alive(member.reach.reach) || member.reach.is_heard;
+  const bool runs = is_alive(member.reach.reach) || member.reach.witness.is_heard;
   return std::ranges::any_of(verdicts, proves_it) ||
          (runs && std::ranges::count(context.memory.links.cut_off, member.id) > 0) ||
          (member.reach.takes_part() && context.quorum.has_quorum == false);
@@ -71,7 +71,7 @@ State find_state(const CheckContext& context, std::size_t i,
   if (!is_alive(reach.reach)) return reach.takes_part() ? State::kOutOfReach : State::kUnknown;
   if (!is_tested) return State::kUnknown;
   if (is_busy(reach.reach) ||
-      (reach.requests.is_slow(input.now) && !is_own_link_lossy(input.observation)))
+      (reach.requests.window.is_slow(input.now) && !is_own_link_lossy(input.observation)))
     return State::kSlow;
   return State::kServing;
 }
@@ -90,9 +90,9 @@ bool is_evidence_pending(const CheckContext& context, std::size_t i, State state
   if (!is_unresponsive(reach.reach)) return reach.reason.empty();
   const auto lost_for = context.input.now - reach.since;
   if (reach.cause == Cause::kRefused) return lost_for < kShutdownTakes;
-  if (reach.is_heard && reach.cause != Cause::kTimeout) return false;
+  if (reach.witness.is_heard && reach.cause != Cause::kTimeout) return false;
   return lost_for < kPeersDecideWithin + kLastMessages ||
-         (reach.undecided && !reach.is_heard &&
+         (reach.witness.undecided && !reach.witness.is_heard &&
           std::ranges::none_of(members, can_show_failing_probes, &MemberMemory::page));
 }
 
@@ -169,7 +169,7 @@ bool is_silent_everywhere(const JudgeInput& input, MemberMemories members, std::
 
 bool is_proven_down(const JudgeInput& input, MemberMemories members, const MemberMemory& member) {
   const auto& reach = member.reach;
-  if (reach.takes_part() || reach.undecided) return false;
+  if (reach.takes_part() || reach.witness.undecided) return false;
   return reach.reach == Reach::kUnstarted || is_proven_dead(reach) ||
          (is_unresponsive(reach.reach) && is_lost_by_peers(input, members, member.id));
 }
@@ -179,27 +179,6 @@ bool receives_snapshot(const JudgeInput& input, MemberMemories members, MemberId
     const auto* const link = find_peer(peer.page.peers, id);
     return link != nullptr && link->receives_snapshot && reports_peers(input, peer);
   });
-}
-
-// A member that is far away has always been, and a slow link of the monitor delays all members. Any
-// further delay is that of the member's own link, which its clients wait for too.
-void judge_distances(const JudgeInput& input, std::span<MemberMemory> members) {
-  std::optional<Duration> nearest;
-  for (std::size_t i = 0; i < members.size(); ++i) {
-    const auto& pulse = input.subjects[i].facts->pulse;
-    if (!pulse || !pulse->ok()) continue;
-    nearest = std::min(nearest.value_or(Duration::max()), pulse->rtt());
-    members[i].reach.shortest_pulse = std::min(members[i].reach.shortest_pulse, pulse->rtt());
-  }
-  for (std::size_t i = 0; i < members.size(); ++i) {
-    const auto& facts = *input.subjects[i].facts;
-    auto& reach = members[i].reach;
-    const auto shortest = std::max(reach.shortest_pulse, nearest.value_or(Duration(0)));
-    // Only a handshake proves that the network takes this time, and not etcd.
-    reach.distance = facts.path.round_trip && facts.pulse
-                         ? std::min({*facts.path.round_trip, facts.pulse->rtt(), shortest})
-                         : Duration(0);
-  }
 }
 
 model::MemberState judge_member(const CheckContext& context, std::size_t subject,
@@ -222,32 +201,6 @@ std::string describe_waiting(const model::PeerFinding& finding) {
 
 const std::string& evidence_of(const model::PeerFinding& finding) {
   return finding.fault.empty() ? finding.evidence : finding.fault;
-}
-
-void find_waiting(const JudgeInput& input, std::span<MemberMemory> members) {
-  const bool has_witness = std::ranges::any_of(
-      members, [](const MemberMemory& member) { return is_alive(member.reach.reach); });
-  for (auto& member : members) {
-    auto& reach = member.reach;
-    reach.shown_by_peer_port.clear();
-    const auto* const finding = model::peer_finding_of(input.observation.peer_findings, member.id);
-    if (finding == nullptr || !is_unresponsive(reach.reach) || reach.cause != Cause::kTimeout)
-      continue;
-    if (finding->sign == model::PeerFinding::Sign::kNone && !finding->has_served &&
-        !reach.is_starting)
-      reach.shown_by_peer_port = "accepts connections, but is not responding";
-    // One that works with its peers has joined, and only its client port fails.
-    const bool may_work = reach.is_heard || (reach.undecided && has_witness &&
-                                             !is_lost_by_peers(input, members, member.id));
-    if (!finding->waits() || may_work) continue;
-    reach.reach = model::Reach::kUnreachable;
-    reach.reason = kNotServingYet;
-    reach.error.reset();
-    reach.is_starting = true;
-    reach.cannot_join |= !finding->fault.empty();
-    reach.undecided = reach.worked_for_peers = reach.is_own_silence = false;
-    reach.shown_by_peer_port = describe_waiting(*finding);
-  }
 }
 
 }  // namespace etcdmon::collect

@@ -93,17 +93,19 @@ void report_unproven_outage(const CheckContext& context, VerdictCollector& verdi
     const auto& reach = context.memory.members[i].reach;
     if (!input.subjects[i].voter) continue;
     // CertificateExpiry is critical itself.
-    if (is_alive(reach.reach) || reach.expired_at) return;
+    if (is_alive(reach.reach) || reach.absence.expired_at) return;
     if (is_unresponsive(reach.reach) &&
-        (last_lost == nullptr || reach.down_since > last_lost->down_since))
+        (last_lost == nullptr || reach.absence.down_since > last_lost->absence.down_since))
       last_lost = &reach;
   }
-  if (last_lost == nullptr || last_lost->down_since > input.now - kMembersAreReportedFirst) return;
+  if (last_lost == nullptr || last_lost->absence.down_since > input.now - kMembersAreReportedFirst)
+    return;
   verdicts.add(Check::kMonitorIsolated, Severity::kCritical,
                fmt::format("This monitor cannot reach any voting member of {}: the cluster may be "
                            "down.",
                            input.cluster()),
-               fmt::format("Last error: {}.", last_lost->reason), last_lost->not_well_since);
+               fmt::format("Last error: {}.", last_lost->reason),
+               last_lost->absence.not_well_since);
 }
 
 }  // namespace

@@ -245,7 +245,7 @@ void name_unreachable_from_us(const JudgeInput& input, MemberMemories members,
                               model::PartitionAssessment& partition) {
   std::vector<std::string> names;
   for (std::size_t i = 0; i < members.size(); ++i) {
-    if (members[i].reach.is_heard && !members[i].reach.is_own_silence)
+    if (members[i].reach.witness.is_heard && !members[i].reach.is_own_silence)
       names.push_back(input.subjects[i].label);
   }
   if (names.empty()) return;

@@ -54,8 +54,8 @@ ProbeState probe_state(const Links& links, std::size_t from, std::size_t to, Ste
   const auto& samples = member.page.samples;
   const MemberId peer = links.member(to).id;
   const auto first = std::ranges::find_if(samples, [&](const LinkSample& sample) {
-    return sample.sent >= after && settled_at(member.reach, sample.sent) &&
-           settled_at(links.member(to).reach, sample.sent) &&
+    return sample.sent >= after && settled_at(member, sample.sent) &&
+           settled_at(links.member(to), sample.sent) &&
            samples.back().at - sample.sent <= kProbeWindow;
   });
   if (first == samples.end() || samples.back().sent - first->at < kShortestProbeWindow)

@@ -37,16 +37,17 @@ Count count_voters(const JudgeInput& input, MemberMemories members) {
     if (!input.subjects[i].voter) continue;
     const auto& reach = members[i].reach;
     count.not_serving +=
-        reach.is_own_silence || (is_proven_dead(reach) && !reach.undecided && !reach.is_heard);
+        reach.is_own_silence ||
+        (is_proven_dead(reach) && !reach.witness.undecided && !reach.witness.is_heard);
     if (reach.takes_part()) {
       ++count.alive;
     } else if (reach.reach == Reach::kUnstarted) {
       ++count.unstarted;
-    } else if (is_proven_dead(reach) && !reach.undecided) {
+    } else if (is_proven_dead(reach) && !reach.witness.undecided) {
       ++count.dead;
     } else {
       ++count.unknown;
-      count.undecided += reach.undecided;
+      count.undecided += reach.witness.undecided;
     }
   }
   // Voters of the list that are not watched yet.
@@ -111,7 +112,7 @@ std::optional<bool> all_silent_verdict(const JudgeInput& input, MemberMemories m
   if (monitor.held_back) return before;
   for (std::size_t i = 0; i < members.size(); ++i) {
     const auto& reach = members[i].reach;
-    if (input.subjects[i].voter && (reach.reach != Reach::kHung || reach.is_forwarded))
+    if (input.subjects[i].voter && (reach.reach != Reach::kHung || reach.requests.is_forwarded))
       return std::nullopt;
   }
   if (input.now - *monitor.silent_since < kAllHung) return std::nullopt;
@@ -259,7 +260,8 @@ std::optional<SteadyTime> start_of_standstill(const CheckContext& context) {
         read->error && is_lack_of_quorum(*read->error) &&
         input.now - read->finished <= 2 * input.two_election_timeouts() + 2 * kPulseSlack;
     if (fails) since = std::max(since, std::optional(member.linearizable.failing_since));
-    const bool is_lost = is_unresponsive(reach.reach) && !reach.undecided && !reach.takes_part();
+    const bool is_lost =
+        is_unresponsive(reach.reach) && !reach.witness.undecided && !reach.takes_part();
     may_work -= fails || is_lost;
   }
   if (!since || may_work >= input.quorum) return std::nullopt;

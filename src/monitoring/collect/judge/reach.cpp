@@ -55,35 +55,6 @@ ReachResult unreachable(const Error& error) {
   return after_error(Reach::kUnreachable, error, is_host_silent(error.cause));
 }
 
-bool was_slow(const ReachMemory& memory, const std::optional<model::ProbeOutcome>& request) {
-  return request && request->rtt() - memory.distance >= model::kSlowAnswer;
-}
-
-void count_misses(const model::MemberFacts& facts, ReachMemory& memory) {
-  if (facts.connection.connects != memory.connects) {
-    // Pulses that the old connection missed say nothing about the new one.
-    memory.connects = facts.connection.connects;
-    memory.missed_before_connect = facts.missed;
-    memory.first_miss.reset();
-  }
-  memory.missed_before_connect = std::min(memory.missed_before_connect, facts.missed);
-  const bool missing = facts.missed > memory.missed_before_connect;
-  if (facts.missed > 0) memory.requests.add_miss();
-  if (!missing) memory.first_miss.reset();
-  if (missing && !memory.first_miss && facts.pulse) memory.first_miss = facts.pulse->sent;
-
-  if (!facts.pulse || facts.pulse->sent == memory.last_pulse) return;
-  memory.last_pulse = facts.pulse->sent;
-  const bool is_slow = was_slow(memory, facts.pulse);
-  const bool is_fast = facts.pulse->rtt() - memory.distance < model::kSlowAnswer / 5;
-  if (facts.missed == 0 && (is_slow || is_fast))
-    memory.requests.add_answer(is_slow, facts.pulse->finished);
-  else if (facts.missed == 0)
-    memory.requests.add_delayed_answer();
-  const bool refused_to_answer = facts.pulse->error && facts.pulse->error->cause == Cause::kNone;
-  memory.error_answers = refused_to_answer ? memory.error_answers + 1 : 0;
-}
-
 bool metrics_answer_since(const JudgeInput& input, const model::MemberFacts& facts,
                           SteadyTime first_miss) {
   const auto& scrape = facts.scrape;
@@ -110,7 +81,7 @@ bool misses_handshakes(const JudgeInput& input, const model::PathFacts& path, St
 // The connection seems to be open, but pulses are not answered.
 ReachResult from_silence(const JudgeInput& input, const model::MemberFacts& facts,
                          const Error& error, const ReachMemory& memory) {
-  const SteadyTime first_miss = memory.first_miss.value_or(facts.pulse->sent);
+  const SteadyTime first_miss = memory.requests.first_miss.value_or(facts.pulse->sent);
   if (facts.second_probe && facts.second_probe->sent >= first_miss) {
     const auto& second = facts.second_probe->error;
     if (!second) return {Reach::kSuspect, error.cause, "responds only on a new connection"};
@@ -123,7 +94,7 @@ ReachResult from_silence(const JudgeInput& input, const model::MemberFacts& fact
     if (starts) return {Reach::kSuspect, error.cause, "it has just started"};
     return busy(facts);
   }
-  const auto misses = facts.missed - memory.missed_before_connect;
+  const auto misses = facts.missed - memory.requests.missed_before_connect;
   if (misses < kFailuresAsProof) return after_error(Reach::kSuspect, error, true);
   if (facts.connection.state != ConnectionFacts::State::kUp || !is_host_silent(error.cause) ||
       misses_handshakes(input, facts.path, first_miss))
@@ -144,8 +115,9 @@ ReachResult from_failed_pulse(const JudgeInput& input, const model::MemberFacts&
   switch (error.cause) {
     case Cause::kNone:
       if (error.code == ErrorCode::kDeadlineExceeded) return busy(facts);
-      return {memory.error_answers < kFailuresAsProof ? Reach::kSuspect : Reach::kUnreachable,
-              Cause::kNone, fmt::format("Status fails: {}", error.message), false};
+      return {
+          memory.requests.error_answers < kFailuresAsProof ? Reach::kSuspect : Reach::kUnreachable,
+          Cause::kNone, fmt::format("Status fails: {}", error.message), false};
     case Cause::kLocal:
       return as_before(memory);
     case Cause::kTimeout:
@@ -193,34 +165,12 @@ bool awaits_endpoints(const JudgeInput& input, const model::MemberFacts& facts) 
 // The other members know whether a member runs that has never answered this monitor. Until their
 // first pages are read, a failure says nothing about it.
 bool awaits_first_pages(const JudgeInput& input, const ReachMemory& memory) {
-  const bool is_new =
-      memory.reach == Reach::kUnknown && input.now - *memory.first_judged < kEndpointPatience;
+  const bool is_new = memory.reach == Reach::kUnknown &&
+                      input.now - *memory.requests.first_judged < kEndpointPatience;
   return is_new &&
          std::ranges::any_of(input.observation.members, [](const model::MemberFacts& other) {
            return !other.entry.id.none() && other.status && !other.scrape;
          });
-}
-
-// What the other members report about one that the monitor cannot ask.
-void read_peers(const JudgeInput& input, std::span<const MemberMemory> members, MemberId id,
-                ReachMemory& memory) {
-  memory.silent_for_leader = false;
-  for (std::size_t i = 0; i < members.size(); ++i) {
-    const auto& other = *input.subjects[i].facts;
-    if (other.status && other.status->leader == id) {
-      memory.has_run = true;
-      memory.runs_by_peers |= input.now - other.status->received <= input.max_status_age();
-    }
-    if (!other.metrics) continue;
-    const auto peer = std::ranges::find(other.metrics->peers, id, &model::MetricsFacts::Peer::id);
-    if (peer == other.metrics->peers.end()) continue;
-    const bool active = peer->active.value_or(0) > 0;
-    memory.has_run |= active || peer->received_bytes_total > 0;
-    memory.runs_by_peers |= active && input.now - other.metrics->at <= input.max_page_age();
-    memory.silent_for_leader |= misses_answers(other, members[i], id);
-  }
-  // Connections to a process that hangs stay open for minutes.
-  memory.runs_by_peers &= !memory.silent_for_leader;
 }
 
 // A member has no client URL in the list before it starts. But etcd 3.6 also lists members that ran
@@ -230,11 +180,11 @@ ReachResult without_url(const JudgeInput& input, const ReachMemory& memory) {
     return {Reach::kUnknown, Cause::kNone, "this monitor does not know its address"};
   const bool has_pages = std::ranges::any_of(
       input.observation.members, [](const auto& facts) { return facts.metrics.has_value(); });
-  const bool waits_for_pages =
-      memory.reach == Reach::kUnknown && input.now - *memory.first_judged < kEndpointPatience;
-  if (memory.has_run && memory.silent_for_leader)
+  const bool waits_for_pages = memory.reach == Reach::kUnknown &&
+                               input.now - *memory.requests.first_judged < kEndpointPatience;
+  if (memory.witness.has_run && memory.witness.silent_for_leader)
     return {Reach::kUnreachable, Cause::kTimeout, "it is not responding to the leader"};
-  if (memory.has_run)
+  if (memory.witness.has_run)
     return {Reach::kUnknown, Cause::kNone, "the member list has no client URL for it"};
   if (!has_pages && waits_for_pages) return {};
   return {Reach::kUnstarted, Cause::kNone, "in the member list, but never started"};
@@ -245,8 +195,8 @@ ReachResult classify(const JudgeInput& input, const Subject& subject, const Reac
   const auto& connection = facts.connection;
   const bool good = facts.pulse && facts.pulse->ok();
   if (subject.identified && !good && facts.endpoint.empty()) return without_url(input, memory);
-  const bool is_new =
-      memory.reach == Reach::kUnknown && input.now - *memory.first_judged < kEndpointPatience;
+  const bool is_new = memory.reach == Reach::kUnknown &&
+                      input.now - *memory.requests.first_judged < kEndpointPatience;
   if (!good && is_new && awaits_endpoints(input, facts)) return {};
   // While another server answers at one of its URLs, the others are tried in turn, and may fail.
   if (good && memory.reach == Reach::kMisAddressed &&
@@ -293,7 +243,7 @@ void recognise_stopped_container(const JudgeInput& input, MemberMemories members
     return peer.reach.reach == Reach::kReachable && (link == nullptr || is_active(link));
   };
   const bool is_deleted = has_no_name && has_working_cluster_dns(input, facts.endpoint);
-  const bool has_stopped = is_deleted || (has_no_name && memory.closed_at);
+  const bool has_stopped = is_deleted || (has_no_name && memory.absence.closed_at);
   found.is_gone = is_lost_by_peers(input, members, facts.entry.id) ||
                   (has_stopped && std::ranges::none_of(members, may_reach_it));
   if (!found.is_gone) return;
@@ -354,8 +304,8 @@ bool were_seen_to_stop(const JudgeInput& input, MemberMemories members) {
     const auto& reach = members[i].reach;
     ++asked;
     down += is_unresponsive(reach.reach);
-    may_work += reach.worked_for_peers;
-    closed += reach.closed_at && input.now - *reach.closed_at < kStopTakes;
+    may_work += reach.witness.worked;
+    closed += reach.absence.closed_at && input.now - *reach.absence.closed_at < kStopTakes;
   }
   return (down == asked && 2 * may_work <= asked) || 2 * closed > asked;
 }
@@ -380,17 +330,17 @@ void detect_own_isolation(const JudgeInput& input, MemberMemories members,
 // After a network outage, etcd's streams to a member stay silent until TCP retransmits, which may
 // take as long as the outage did. That is no new cut.
 Duration backoff_of_streams(const ReachMemory& lost, SteadyTime now) {
-  if (!is_host_silent(lost.cause) || is_proven_dead(lost) || lost.worked_for_peers) return {};
-  return std::min<Duration>(now - lost.not_well_since, kLongestBackoff);
+  if (!is_host_silent(lost.cause) || is_proven_dead(lost) || lost.witness.worked) return {};
+  return std::min<Duration>(now - lost.absence.not_well_since, kLongestBackoff);
 }
 
 // A member that answers only now and then keeps failing until it answers steadily.
 bool continues_failing(const JudgeInput& input, const model::MemberFacts& facts, Reach found,
                        const ReachMemory& memory) {
-  if (!memory.is_own_silence || memory.requests.answers_steadily()) return false;
+  if (!memory.is_own_silence || memory.requests.window.answers_steadily()) return false;
   return (found == Reach::kReachable || found == Reach::kBackendBusy) &&
-         (memory.requests.is_slow(input.now) ||
-          was_slow(memory, found == Reach::kReachable ? facts.pulse : facts.scrape));
+         (memory.requests.window.is_slow(input.now) ||
+          memory.requests.was_slow(found == Reach::kReachable ? facts.pulse : facts.scrape));
 }
 
 // etcd accepts connections, and may serve /metrics, before it has read its log and joined.
@@ -399,12 +349,13 @@ void recognise_start(const JudgeInput& input, MemberMemories members, std::size_
   const auto& facts = *input.subjects[i].facts;
   const auto& memory = members[i].reach;
   const bool accepts = found.reach == Reach::kHung || found.reach == Reach::kBackendBusy ||
-                       (is_unresponsive(found.reach) && !memory.is_forwarded &&
+                       (is_unresponsive(found.reach) && !memory.requests.is_forwarded &&
                         only_host_answers(input, facts, found.cause));
   const bool is_new =
-      memory.stopped_at && (!memory.is_forwarded || input.now - *memory.stopped_at < kSlowStart);
+      memory.absence.stopped_at &&
+      (!memory.requests.is_forwarded || input.now - *memory.absence.stopped_at < kSlowStart);
   const bool was_serving = is_alive(memory.reach) && facts.answers > 0;
-  // find_waiting() has found out that it waits.
+  // add_peer_ports() has made it a member that starts.
   const auto* const finding =
       model::peer_finding_of(input.observation.peer_findings, facts.entry.id);
   const bool waits = memory.is_starting && finding != nullptr && finding->waits();
@@ -413,7 +364,7 @@ void recognise_start(const JudgeInput& input, MemberMemories members, std::size_
     found = {.reach = Reach::kUnreachable,
              .cause = Cause::kTimeout,
              .reason = kNotServingYet,
-             .silent = found.silent && memory.is_forwarded,
+             .silent = found.silent && memory.requests.is_forwarded,
              .is_starting = true};
 }
 
@@ -451,7 +402,7 @@ void attribute_silence(const JudgeInput& input, std::span<MemberMemory> members)
     reach.is_own_silence =
         is_unresponsive(reach.reach) && !reach.is_starting &&
         only_host_answers(input, facts, reach.cause) &&
-        (!reach.is_forwarded || is_slow_for_all_peers(input, members, members[i].id));
+        (!reach.requests.is_forwarded || is_slow_for_all_peers(input, members, members[i].id));
   }
 }
 
@@ -462,7 +413,7 @@ void update_memory(const JudgeInput& input, ReachResult found, ReachMemory& memo
       memory.reach == Reach::kSuspect ? std::max(memory.since, input.now - kProofTakes) : input.now;
   // The member has just started, and its links are not established yet.
   if (memory.reach == Reach::kUnstarted && found.reach != Reach::kUnstarted)
-    memory.disturbed_at = input.now;
+    memory.absence.connected_at = input.now;
   if (found.reach != memory.reach) {
     memory.reach = found.reach;
     memory.since = input.now;
@@ -473,18 +424,21 @@ void update_memory(const JudgeInput& input, ReachResult found, ReachMemory& memo
   memory.silent = found.silent;
   memory.is_gone = found.is_gone;
   memory.is_starting = found.is_starting;
-  if (memory.reach == Reach::kReachable) memory.closed_at.reset();
+  if (memory.reach == Reach::kReachable) memory.absence.closed_at.reset();
   if (is_unresponsive(memory.reach)) {
-    if (memory.cause == Cause::kRefused || memory.is_gone) memory.stopped_at = input.now;
-    if (!memory.down_since) {
-      memory.down_since = input.now;
-      memory.not_well_since = not_well_since;
+    if (memory.cause == Cause::kRefused || memory.is_gone) memory.absence.stopped_at = input.now;
+    if (!memory.absence.down_since) {
+      memory.absence.down_since = input.now;
+      memory.absence.not_well_since = not_well_since;
     }
   } else if (is_alive(memory.reach) && memory.reach != Reach::kSuspect) {
-    if (was_down) memory.disturbed_at = input.now + backoff;
-    memory.down_since.reset();
-    memory.stopped_at.reset();
-    memory.expired_at.reset();
+    if (was_down) {
+      memory.absence.returned_at = input.now;
+      memory.absence.backoff = backoff;
+    }
+    memory.absence.down_since.reset();
+    memory.absence.stopped_at.reset();
+    memory.absence.expired_at.reset();
   }
 }
 
@@ -496,23 +450,17 @@ void judge_reach(const JudgeInput& input, std::span<MemberMemory> members, Monit
   for (std::size_t i = 0; i < members.size(); ++i) {
     auto& memory = members[i].reach;
     const auto& facts = *input.subjects[i].facts;
-    if (!memory.first_judged) memory.first_judged = input.now;
-    count_misses(facts, memory);
-    memory.has_run |= facts.answers > 0;
-    memory.runs_by_peers = false;
-    memory.is_forwarded = facts.fallback;
     if (has_expired_certificate(input.subjects[i], input.observation.at.wall))
-      memory.expired_at = input.now;
-    if (facts.endpoint.empty()) read_peers(input, members, facts.entry.id, memory);
-    if (facts.connection.last_ended && facts.connection.last_ended != memory.last_ended) {
-      memory.last_ended = facts.connection.last_ended;
-      if (memory.reach == Reach::kReachable) memory.closed_at = memory.last_ended;
-      memory.disturbed_at =
-          std::max(memory.disturbed_at.value_or(*memory.last_ended), *memory.last_ended);
+      memory.absence.expired_at = input.now;
+    if (facts.connection.last_ended && facts.connection.last_ended != memory.absence.last_ended) {
+      memory.absence.last_ended = facts.connection.last_ended;
+      if (memory.reach == Reach::kReachable) memory.absence.closed_at = memory.absence.last_ended;
+      memory.absence.connected_at =
+          std::max(memory.absence.connected_at, memory.absence.last_ended);
     }
     // A pod that has moved serves /metrics while the connection to its old host is still open.
     if (is_unresponsive(memory.reach) && members[i].starts.shift_on(facts) != 0)
-      memory.stopped_at = input.now;
+      memory.absence.stopped_at = input.now;
     results.push_back(classify(input, input.subjects[i], memory));
     recognise_stopped_container(input, members, facts, memory, results.back());
     discount_guessed_address(input, members, facts, results.back());
@@ -548,6 +496,27 @@ void judge_reach(const JudgeInput& input, std::span<MemberMemory> members, Monit
   }
   attribute_silence(input, members);
   time_starts(input, members);
+}
+
+void add_peer_ports(const JudgeInput& input, std::span<MemberMemory> members) {
+  for (auto& member : members) {
+    auto& reach = member.reach;
+    reach.shown_by_peer_port.clear();
+    const auto* const finding = peer_port_of_silent(input, member);
+    if (finding == nullptr) continue;
+    if (reach.witness.waits) {
+      reach.reach = Reach::kUnreachable;
+      reach.reason = kNotServingYet;
+      reach.error.reset();
+      reach.is_starting = true;
+      reach.cannot_join |= !finding->fault.empty();
+      reach.is_own_silence = false;
+      reach.shown_by_peer_port = describe_waiting(*finding);
+    } else if (finding->sign == model::PeerFinding::Sign::kNone && !finding->has_served &&
+               !reach.is_starting) {
+      reach.shown_by_peer_port = "accepts connections, but is not responding";
+    }
+  }
 }
 
 }  // namespace etcdmon::collect

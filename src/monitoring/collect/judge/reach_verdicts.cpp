@@ -26,7 +26,8 @@ std::string detail_of_silence(const CheckContext& context, std::size_t i) {
   const auto& reach = member.reach;
   const auto* const finding =
       model::peer_finding_of(context.input.observation.peer_findings, member.id);
-  const bool explains = finding != nullptr && !reach.is_heard && reach.cause == Cause::kTimeout &&
+  const bool explains = finding != nullptr && !reach.witness.is_heard &&
+                        reach.cause == Cause::kTimeout &&
                         (finding->waits() || !finding->has_served);
   if (explains) return evidence_of(*finding);
   const auto& endpoint = context.input.subjects[i].facts->endpoint;
@@ -39,13 +40,13 @@ std::string detail_of_silence(const CheckContext& context, std::size_t i) {
 void report_undecided(const CheckContext& context, std::size_t i, VerdictCollector& verdicts) {
   const auto& subject = context.input.subjects[i];
   const auto& reach = context.memory.members[i].reach;
-  const bool hangs = reach.reach == Reach::kHung && !reach.worked_for_peers;
+  const bool hangs = reach.reach == Reach::kHung && !reach.witness.worked;
   verdicts.add({hangs ? Check::kMemberHung : Check::kMemberUnreachable, Severity::kWarning,
                 subject.facts->entry.id, subject.label,
                 fmt::format("{} is not responding to this monitor. It is not known yet whether the "
                             "other members can reach it.",
                             context.input.name_of(subject)),
-                last_error(reach.reason), reach.not_well_since, true});
+                last_error(reach.reason), reach.absence.not_well_since, true});
 }
 
 // Its address accepts connections and leaves them unanswered. That affects every client of this
@@ -53,8 +54,8 @@ void report_undecided(const CheckContext& context, std::size_t i, VerdictCollect
 bool fails_new_connections(const JudgeInput& input, const model::MemberFacts& facts,
                            const ReachMemory& reach) {
   const bool may_be_stall =
-      facts.connection.last_up && input.now - reach.not_well_since < model::kLongestStall;
-  return reach.worked_for_peers && reach.has_broken_path && !may_be_stall &&
+      facts.connection.last_up && input.now - reach.absence.not_well_since < model::kLongestStall;
+  return reach.witness.worked && reach.witness.has_broken_path && !may_be_stall &&
          only_host_answers(input, facts, reach.cause);
 }
 
@@ -71,24 +72,24 @@ bool report_failing_clients(const CheckContext& context, std::size_t i,
   if (reach.is_own_silence && may_be_overloaded) {
     verdicts.add({Check::kMemberHung, Severity::kWarning, facts.entry.id, subject.label,
                   fmt::format("{} is not responding to requests in time{}.", name,
-                              reach.is_heard ? ", although it can reach its peers" : ""),
-                  reach.is_forwarded
+                              reach.witness.is_heard ? ", although it can reach its peers" : ""),
+                  reach.requests.is_forwarded
                       ? "Its peers also wait for its responses."
                       : "Its host responds to TCP handshakes, so the network to it works.",
-                  reach.not_well_since});
+                  reach.absence.not_well_since});
     return true;
   }
   if (!fails_new_connections(context.input, facts, reach)) return false;
   verdicts.add(
       {Check::kNewConnectionsFailing, Severity::kWarning, facts.entry.id, subject.label,
        fmt::format("New connections to {} are failing{}.", name,
-                   reach.is_heard ? ", although it communicates with its peers" : ""),
-       reach.is_forwarded
+                   reach.witness.is_heard ? ", although it communicates with its peers" : ""),
+       reach.requests.is_forwarded
            ? fmt::format("This monitor uses {}, which accepts connections but does not respond. "
                          "Clients that use another address may still work.",
                          facts.endpoint)
            : "They are accepted, but get no response.",
-       reach.not_well_since});
+       reach.absence.not_well_since});
   return true;
 }
 
@@ -100,17 +101,18 @@ void report_unreachable(const CheckContext& context, std::size_t i, VerdictColle
   const bool catches_up =
       reach.is_starting && receives_snapshot(context.input, context.memory.members, id);
   const auto what = catches_up ? "is starting: it is receiving a snapshot" : describe(reach);
-  auto summary = reach.is_heard ? fmt::format("{} is up, but this monitor cannot reach it.", name)
-                                : fmt::format("{} {}.", name, what);
+  auto summary = reach.witness.is_heard
+                     ? fmt::format("{} is up, but this monitor cannot reach it.", name)
+                     : fmt::format("{} {}.", name, what);
   model::Verdict verdict{Check::kMemberUnreachable,
                          Severity::kWarning,
                          id,
                          subject.label,
                          std::move(summary),
                          detail_of_silence(context, i),
-                         reach.not_well_since,
-                         reach.is_heard};
-  if (!reach.is_heard) verdict = with_effect_of_loss(context, subject, std::move(verdict));
+                         reach.absence.not_well_since,
+                         reach.witness.is_heard};
+  if (!reach.witness.is_heard) verdict = with_effect_of_loss(context, subject, std::move(verdict));
   verdicts.add(std::move(verdict));
 }
 
@@ -138,19 +140,19 @@ void report_reach(const CheckContext& context, VerdictCollector& verdicts) {
     // addressing.cpp reports endpoints without a known member.
     if (!subject.listed) continue;
     // CertificateExpiry reports that clients cannot connect, but not that the cluster has lost it.
-    if (reach.cause == Cause::kTls && reach.expired_at &&
-        context.input.now - *reach.expired_at < kReconnectTakes &&
+    if (reach.cause == Cause::kTls && reach.absence.expired_at &&
+        context.input.now - *reach.absence.expired_at < kReconnectTakes &&
         !is_lost_by_peers(context.input, context.memory.members, id))
       continue;
     const auto name = context.input.name_of(subject);
     // Without an open connection, its peers must have heard from it first.
     const bool may_run =
-        reach.is_heard ||
-        (reach.undecided && (reach.reach == Reach::kHung || reach.worked_for_peers));
+        reach.witness.is_heard ||
+        (reach.witness.undecided && (reach.reach == Reach::kHung || reach.witness.worked));
     if (may_run && report_failing_clients(context, i, verdicts)) continue;
-    if (reach.undecided && !reach.is_heard) {
+    if (reach.witness.undecided && !reach.witness.is_heard) {
       report_undecided(context, i, verdicts);
-    } else if (reach.reach == Reach::kUnreachable || reach.is_heard) {
+    } else if (reach.reach == Reach::kUnreachable || reach.witness.is_heard) {
       report_unreachable(context, i, verdicts);
     } else if (reach.reach == Reach::kHung) {
       auto summary = reach.shown_by_peer_port.empty()
@@ -159,7 +161,7 @@ void report_reach(const CheckContext& context, VerdictCollector& verdicts) {
       verdicts.add(with_effect_of_loss(
           context, subject,
           {Check::kMemberHung, Severity::kWarning, id, subject.label, std::move(summary),
-           detail_of_silence(context, i), reach.not_well_since}));
+           detail_of_silence(context, i), reach.absence.not_well_since}));
     } else if (reach.reach == Reach::kBackendBusy) {
       const bool long_busy = context.input.now - reach.since >= kBusyTooLong;
       verdicts.add({Check::kBackendBusy, long_busy ? Severity::kWarning : Severity::kInfo, id,

@@ -21,15 +21,15 @@ constexpr std::size_t kFailuresAsLoop = 3;
 // A compaction or a backup may block a member once. So many stalls in so short a time are a fault.
 constexpr std::size_t kManyStalls = 4;
 
-void add_starts(StartMemory& starts, ReachMemory& reach, SteadyTime now, std::uint32_t count) {
+void add_starts(StartMemory& starts, SteadyTime now, std::uint32_t count) {
   starts.total += count;
   starts.recent.insert(starts.recent.end(), count, now);
-  if (count > 0) reach.disturbed_at = now;
+  if (count > 0) starts.counted_at = now;
 }
 
 // A restart changes the start time *and* ends the connection. A start time that changes alone means
 // that the host's clock was set.
-void read_page(const model::MemberFacts& facts, SteadyTime now, ReachMemory& reach,
+void read_page(const model::MemberFacts& facts, SteadyTime now, const ReachMemory& reach,
                StartMemory& starts) {
   if (!facts.metrics || !facts.metrics->process_start_time || facts.metrics->at == starts.page_at)
     return;
@@ -40,7 +40,7 @@ void read_page(const model::MemberFacts& facts, SteadyTime now, ReachMemory& rea
                                 facts.connection.last_ended != starts.ended_at_page;
   if (moved != 0 && connection_ended) {
     // Recoveries between two pages were starts too; some of them are counted already.
-    add_starts(starts, reach, now, std::max(starts.recoveries, 1U) - starts.recoveries_counted);
+    add_starts(starts, now, std::max(starts.recoveries, 1U) - starts.recoveries_counted);
     if (reach.is_starting) starts.was_refused = false;
   } else if (moved != 0) {
     starts.clock_step = std::chrono::duration_cast<Duration>(std::chrono::duration<double>(moved));
@@ -54,7 +54,7 @@ void read_page(const model::MemberFacts& facts, SteadyTime now, ReachMemory& rea
 }
 
 // Refused connections followed by an answer count as a start where /metrics cannot show it.
-void count_recoveries(const model::MemberFacts& facts, SteadyTime now, ReachMemory& reach,
+void count_recoveries(const model::MemberFacts& facts, SteadyTime now, const ReachMemory& reach,
                       StartMemory& starts) {
   if (reach.reach == Reach::kUnreachable && reach.cause == Cause::kRefused)
     starts.was_refused = true;
@@ -65,7 +65,7 @@ void count_recoveries(const model::MemberFacts& facts, SteadyTime now, ReachMemo
   const bool no_metrics = !facts.metrics || (facts.scrape && !facts.scrape->ok() &&
                                              facts.scrape->finished > facts.metrics->at);
   if (!no_metrics && starts.recoveries < 2) return;
-  add_starts(starts, reach, now, starts.recoveries - starts.recoveries_counted);
+  add_starts(starts, now, starts.recoveries - starts.recoveries_counted);
   starts.recoveries_counted = starts.recoveries;
 }
 
@@ -105,7 +105,7 @@ void count_failed_starts(const model::MemberFacts& facts, SteadyTime now,
                          std::span<const MemberMemory> members, const ReachMemory& reach,
                          StartMemory& starts) {
   auto& failed = starts.failed;
-  if (reach.reach != Reach::kUnreachable || !reach.down_since) {
+  if (reach.reach != Reach::kUnreachable || !reach.absence.down_since) {
     // A single sign may have come from the start that succeeded.
     if (failed.counted == 1 && !starts.recent.empty()) starts.recent.pop_back();
     failed = {};
@@ -182,7 +182,7 @@ void report_learner(const CheckContext& context, std::size_t i, LearnerMemory& m
     memory.best_lag = lag;
     memory.progress_at = now;
   }
-  const auto& joined = context.memory.members[i].reach.disturbed_at;
+  const auto joined = disturbed_at(context.memory.members[i]);
   if (lag <= model::kCaughtUp && (!joined || now - *joined >= kTimeToPromote))
     memory.caught_up_since = memory.caught_up_since.value_or(now);
   if (now - memory.progress_at < kLearnerProgress) {
@@ -200,7 +200,7 @@ void report_learner(const CheckContext& context, std::size_t i, LearnerMemory& m
 // Of a member that the monitor has lost. One that is starved of CPU still talks to its peers.
 bool fails_clients(const CheckContext& context, std::size_t i) {
   const auto& reach = context.memory.members[i].reach;
-  return reach.is_own_silence || (!reach.is_heard && !reach.undecided);
+  return reach.is_own_silence || (!reach.witness.is_heard && !reach.witness.undecided);
 }
 
 void remember_outages(const CheckContext& context, std::size_t i, MemberMemory& member) {
@@ -208,15 +208,15 @@ void remember_outages(const CheckContext& context, std::size_t i, MemberMemory& 
   const auto& reach = member.reach;
   auto& outages = member.outages;
   const bool continues = !outages.empty() && !outages.back().ended;
-  if (!reach.down_since) {
+  if (!reach.absence.down_since) {
     if (continues) outages.back().ended = now;
-  } else if (now - reach.not_well_since >= kShortOutage) {
+  } else if (now - reach.absence.not_well_since >= kShortOutage) {
     if (continues) outages.pop_back();
   } else if (!continues && fails_clients(context, i)) {
-    outages.push_back({reach.not_well_since,
+    outages.push_back({reach.absence.not_well_since,
                        {},
                        reach.cause == Cause::kRefused,
-                       reach.cause == Cause::kTimeout && !reach.closed_at});
+                       reach.cause == Cause::kTimeout && !reach.absence.closed_at});
   }
   std::erase_if(outages,
                 [now](const ShortOutage& old) { return now - old.began >= kFailureWindow; });

@@ -38,8 +38,9 @@ struct StartMemory {
     bool is_crash_loop() const { return counted >= 2; }
   } failed;
   std::uint64_t total = 0;
-  std::vector<SteadyTime> recent;      ///< in the last 15 minutes
-  std::optional<Duration> clock_step;  ///< of the member's host, found by this judgement
+  std::optional<SteadyTime> counted_at;  ///< when `total` last rose
+  std::vector<SteadyTime> recent;        ///< in the last 15 minutes
+  std::optional<Duration> clock_step;    ///< of the member's host, found by this judgement
 
   /// By how many seconds the last page of the member moves `start_time`; 0 if only slightly.
   double shift_on(const model::MemberFacts& facts) const;

@@ -15,8 +15,9 @@ using MemberMemories = std::span<const MemberMemory>;
 
 // Each is a pure function of the input, of the results of earlier steps and of its own memory.
 
-/// Sets ReachMemory::distance.
-void judge_distances(const JudgeInput& input, std::span<MemberMemory> members);
+void remember_requests(const JudgeInput& input, std::span<MemberMemory> members);
+/// Reads what the others report about members that have no client URL.
+void remember_witnesses(const JudgeInput& input, std::span<MemberMemory> members);
 void judge_reach(const JudgeInput& input, std::span<MemberMemory> members, MonitorMemory& monitor);
 void judge_starts(const JudgeInput& input, std::span<MemberMemory> members);
 void remember_pages(const JudgeInput& input, std::span<MemberMemory> members);
@@ -24,10 +25,14 @@ void remember_pages(const JudgeInput& input, std::span<MemberMemory> members);
 /// Marks members that are silent for the monitor, until their peers have reported about them.
 void find_undecided(const JudgeInput& input, const MonitorMemory& monitor,
                     std::span<MemberMemory> members);
-/// Sets ReachMemory::is_heard.
+/// Sets WitnessMemory::is_heard.
 void find_heard(const JudgeInput& input, std::span<MemberMemory> members);
-/// Marks silent members whose peer ports respond as starting.
+/// Sets WitnessMemory::waits.
 void find_waiting(const JudgeInput& input, std::span<MemberMemory> members);
+/// Completes judge_reach(), which the witnesses have needed: a member that waits is starting.
+void add_peer_ports(const JudgeInput& input, std::span<MemberMemory> members);
+/// nullptr: the member's requests do not time out, or its peer port was not asked.
+const model::PeerFinding* peer_port_of_silent(const JudgeInput& input, const MemberMemory& member);
 /// Of a member that waits, as the end of a sentence: "is waiting for m2 and m3".
 std::string describe_waiting(const model::PeerFinding& finding);
 /// Sentences for the detail of a verdict.
@@ -66,6 +71,10 @@ bool is_lack_of_quorum(const Error& error);
 model::QuorumAssessment judge_quorum(const JudgeInput& input, MemberMemories members,
                                      const MonitorMemory& monitor, const LeaderMemory& leader,
                                      QuorumMemory& memory);
+
+/// After judge_quorum().
+void count_slow_reads(const JudgeInput& input, const QuorumMemory& quorum,
+                      std::span<MemberMemory> members);
 
 model::PeerMatrix peer_matrix(const JudgeInput& input, MemberMemories members,
                               const LeaderMemory& leader, LinkMemory& memory);
