@@ -46,7 +46,7 @@ Result<std::vector<std::string>> find_removed(CommandContext& context, const Req
   const auto read = earlier.read_files({.kind = recovery::Need::Kind::kPresent});
   if (!read && read.error().code == ErrorCode::kCancelled) return read.error();
   if (!read) return std::vector<std::string>();
-  return recovery::find_removed_keys(**read, *present.history(), target);
+  return recovery::find_removed_keys(*read->history, *present.history(), target);
 }
 
 // Prints the bursts of the reader's timeline, and what it leaves out. `removed`: by the restore

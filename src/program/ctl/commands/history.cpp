@@ -259,12 +259,12 @@ Task<Result<std::int64_t>> print_key_history(recovery::HistoryReader& reader,
   if (!listed) co_return listed.error();
   if (const auto earlier = print_earlier(); !earlier) co_return earlier.error();
   need = need_for_versions(target, lines.period());
-  const auto history = co_await reader.read(need);
-  if (!history) co_return history.error();
-  const auto* const live = reader.live_versions();
+  const auto read = co_await reader.read(need);
+  if (!read) co_return read.error();
+  const auto& live = read->live_versions;
   const auto end = live != nullptr ? live->first_revision() : recovery::kAllRevisions.last;
   const auto& file = reader.options().file;
-  const auto done = print_stored_history(**history, target.word, end, file == nullptr, lines);
+  const auto done = print_stored_history(*read->history, target.word, end, file == nullptr, lines);
   if (!done) co_return done.error();
   if (live == nullptr) co_return file ? file->log.compact_revision() : 0;
   print_live_versions(*live, target.word, lines);
@@ -324,7 +324,8 @@ Result<EarlierVersions> print_earlier_versions(CommandContext& context, const Re
     recovery::HistoryReader reader(*request.monitor, context, std::move(options));
     HistoryLines lines(printer, request.flags.text("write-out") == "json", reader, question.period);
     lines.set_heading(fmt::format("In {}:", recovery::title_of(timeline)));
-    ETCDMON_TRY(const auto history, reader.read_files(need_for_versions(target, question.period)));
+    ETCDMON_TRY(const auto read, reader.read_files(need_for_versions(target, question.period)));
+    const auto& history = read.history;
     auto done = print_stored_history(*history, target.word, kEnd, false, lines);
     if (done) done = lines.timed();
     if (!done) return done.error();
@@ -414,8 +415,8 @@ Task<Exit> run_history(CommandContext& context, const Request& request, Printer&
   auto read = co_await reader.read(need);
   if (!read) co_return reading_failed(context, read.error());
   auto resolved = request;
-  if (reader.is_cluster_down()) resolved.file = (*read)->parts.back().file;
-  auto places = KeyPlaces::of(**read);
+  if (reader.is_cluster_down()) resolved.file = read->history->parts.back().file;
+  auto places = KeyPlaces::of(*read->history);
   places.has_cluster = !resolved.file;
   auto target = co_await find_target(context, "history", resolved, std::move(places));
   if (!target) co_return target.error();
@@ -426,7 +427,8 @@ Task<Exit> run_history(CommandContext& context, const Request& request, Printer&
   if (!resolved.file && !is_certain_key(*target)) {
     need.kind = NeedKind::kPastNames;
     read = co_await with_cluster.read(need);
-    if (read) target = co_await find_target(context, "history", resolved, KeyPlaces::of(**read));
+    if (read)
+      target = co_await find_target(context, "history", resolved, KeyPlaces::of(*read->history));
     if (!target) co_return target.error();
   }
   if (wants_object_only(request, *target))

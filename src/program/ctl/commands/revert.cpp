@@ -520,8 +520,8 @@ Task<Exit> undo_revert(CommandContext& context, const Request& request, Printer&
                       .revert_id = id->checksum};
   const auto read = co_await reader.read(std::move(need));
   if (!read) co_return reading_failed(context, read.error());
-  const auto& history = **read;
-  const auto file = reader.revert_record();
+  const auto& history = *read->history;
+  const auto& file = read->revert_record;
   auto places = KeyPlaces::of(history);
   if (file) places.files.push_back(file);
   auto target = co_await find_target(context, "revert", request, std::move(places));

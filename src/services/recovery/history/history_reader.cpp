@@ -115,11 +115,11 @@ Result<std::optional<Read>> HistoryReader::next_read(const Need& need, std::span
   return plan_read(inventory(), need, done);
 }
 
-Task<Result<SharedHistory>> HistoryReader::read(Need need, Examine examine) {
+Task<Result<ReadResult>> HistoryReader::read(Need need, Examine examine) {
   for (std::vector<Read> done;;) {
     auto next = next_read(need, done);
     if (!next) co_return next.error();
-    if (!*next) co_return history_;
+    if (!*next) co_return result_for(need);
     auto& step = done.emplace_back(**std::move(next));
     Result<void> outcome;
     if (step.asks_cluster()) {
@@ -132,10 +132,20 @@ Task<Result<SharedHistory>> HistoryReader::read(Need need, Examine examine) {
   }
 }
 
-Result<SharedHistory> HistoryReader::read_files(const Need& need) {
+Result<ReadResult> HistoryReader::result_for(const Need& need) const {
+  ReadResult result{.history = history_};
+  if (need.kind == Need::Kind::kRevert) result.revert_record = revert_record_;
+  if (need.kind == Need::Kind::kVersions) result.live_versions = cluster_.versions;
+  if (need.kind == Need::Kind::kState) {
+    ETCDMON_TRY(result.state, state_at_revision(need.revisions.last));
+  }
+  return result;
+}
+
+Result<ReadResult> HistoryReader::read_files(const Need& need) {
   for (std::vector<Read> done;;) {
     ETCDMON_TRY(auto next, next_read(need, done));
-    if (!next || next->asks_cluster()) return history_;
+    if (!next || next->asks_cluster()) return result_for(need);
     if (const auto outcome = read_file(done.emplace_back(*std::move(next)), need); !outcome)
       return outcome.error();
   }
@@ -289,7 +299,7 @@ Task<Result<void>> HistoryReader::read_key_versions(std::string key) {
   auto versions = LiveVersions::of((*file)->log, key);
   if (!versions) co_return versions.error();
   cluster_.compact_revision = versions->compact_revision;
-  cluster_.versions = *std::move(versions);
+  cluster_.versions = std::make_shared<const LiveVersions>(*std::move(versions));
   co_return Result<void>{};
 }
 

@@ -31,6 +31,15 @@ struct SearchEnd {
   std::vector<RevisionRange> gaps{};  ///< newer revisions that no source has
 };
 
+/// What a read has found. Each of the other fields belongs to one Need::Kind.
+struct ReadResult {
+  SharedHistory history{};
+  SharedDatabase state{};          ///< kState: the keys at its revision
+  SharedDatabase revert_record{};  ///< kRevert; null: `history` has to have the revert
+  /// kVersions: the newest ones; null: `history` has them all.
+  std::shared_ptr<const LiveVersions> live_versions{};
+};
+
 /// A read never changes a history that was returned before: it makes a new one, which shares the
 /// files. A file that cannot be used is named in a note, and the others are still read.
 ///
@@ -62,16 +71,15 @@ class HistoryReader {
   HistoryReader(const HistoryReader&) = delete;
   HistoryReader& operator=(const HistoryReader&) = delete;
 
-  /// Reads until the need is met, or no source is left.
-  Task<Result<SharedHistory>> read(Need need, Examine examine = {});
+  /// Reads until the need is met, or no source is left. Errors: also kOutOfRange, if no source
+  /// has the state that is needed.
+  Task<Result<ReadResult>> read(Need need, Examine examine = {});
   /// The same for callers that cannot wait for the cluster: it ends where the plan would ask that.
-  Result<SharedHistory> read_files(const Need& need);
+  Result<ReadResult> read_files(const Need& need);
   /// The keys as they were at `point`. For a time that the log has not reached, it waits for the
   /// next segment only if `keys` changed within seconds of that time; other keys may then be some
   /// seconds older. Errors: also kOutOfRange, with the usable times.
   Task<Result<PastState>> state_at(backup::PointInTime point, KeysInQuestion keys);
-  /// After a read of Need::Kind::kState. Errors: kOutOfRange.
-  Result<SharedDatabase> state_at_revision(std::int64_t revision) const;
   /// Takes the steps of plan_search_step().
   Result<SearchEnd> search_backwards(const BackwardSearch& search);
   /// Adds to times() what the listed change log knows. `revisions`: sorted.
@@ -84,12 +92,6 @@ class HistoryReader {
   const RevisionTimes& times() const { return times_; }
   /// Null: the monitor's files were not listed, or there are none. Valid until the next read.
   const ChangeLogReader* change_log() const { return stored_.log.get(); }
-  /// After a read of Need::Kind::kRevert. Null: the history has to have the revert.
-  const SharedDatabase& revert_record() const { return revert_record_; }
-  /// After a read of Need::Kind::kVersions, the newest ones. Null: history() has them all.
-  const LiveVersions* live_versions() const {
-    return cluster_.versions ? &*cluster_.versions : nullptr;
-  }
   /// Null: it reads the present timeline.
   const backup::Timeline* timeline() const {
     return stored_.log ? stored_.log->earlier() : nullptr;
@@ -136,7 +138,7 @@ class HistoryReader {
     std::function<bool(const snapshot::KeyLog&)> fits{};  ///< empty: the newest part decides
     KnownChanges known{};
     SharedDatabase file{};  ///< its own history
-    std::optional<LiveVersions> versions{};
+    std::shared_ptr<const LiveVersions> versions{};
   };
   struct Stored {
     bool is_listed = false;
@@ -154,6 +156,8 @@ class HistoryReader {
   };
   enum class StoreRequest : std::uint8_t { kNotSent, kUnanswered, kDone };
 
+  Result<ReadResult> result_for(const Need& need) const;
+  Result<SharedDatabase> state_at_revision(std::int64_t revision) const;
   Result<std::optional<Read>> next_read(const Need& need, std::span<const Read> done);
   Task<Result<void>> ask_cluster(const Read& read, const Need& need);
   Result<void> read_file(Read& read, const Need& need);

@@ -71,9 +71,9 @@ Task<std::optional<RevisionRange>> HistoryReader::find_changes_among(RevisionRan
   // The files are listed again for the ID of the cluster.
   if (!cluster_.file) stored_ = {};
   Need present{.kind = Need::Kind::kPresent};
-  const auto history = co_await read(std::move(present));
-  if (!history) co_return std::nullopt;
-  const auto& log = (*history)->newest();
+  const auto listed = co_await read(std::move(present));
+  if (!listed) co_return std::nullopt;
+  const auto& log = listed->history->newest();
   if (log.compact_revision() >= revisions.first) co_return std::nullopt;
   const auto found = co_await keys();
   const auto target = found.value_or(KeyTarget());
@@ -146,11 +146,9 @@ Task<Result<PastState>> HistoryReader::state_at(backup::PointInTime point, KeysI
     point.revision = *revision;
   }
   Need need{.kind = Need::Kind::kState, .revisions = {point.revision, point.revision}};
-  const auto history = co_await read(std::move(need));
-  if (!history) co_return history.error();
-  auto state = state_at_revision(point.revision);
-  if (!state) co_return state.error();
-  co_return PastState{.file = *std::move(state), .is_before_restore = timeline() != nullptr};
+  const auto done = co_await read(std::move(need));
+  if (!done) co_return done.error();
+  co_return PastState{.file = done->state, .is_before_restore = timeline() != nullptr};
 }
 
 }  // namespace etcdmon::recovery

@@ -17,9 +17,9 @@ constexpr std::chrono::hours kListedAtOnce{1};
 constexpr std::size_t kMaxHeldChanges = 300'000;
 
 Result<SharedDatabase> read_stored_state(HistoryReader& reader, std::int64_t revision) {
-  const auto read =
-      reader.read_files({.kind = Need::Kind::kState, .revisions = {revision, revision}});
-  return read ? reader.state_at_revision(revision) : read.error();
+  const Need need{.kind = Need::Kind::kState, .revisions = {revision, revision}};
+  ETCDMON_TRY(const auto read, reader.read_files(need));
+  return read.state;
 }
 
 // The revisions of `period`, and at least some minutes on both sides.

@@ -19,9 +19,9 @@ class DeletionSearcher {
   Task<Result<FoundDeletions>> run() {
     Need need{.kind = Need::Kind::kDeletions, .deletions = question_};
     HistoryReader::Examine after_read = std::bind_front(&DeletionSearcher::examine, this);
-    const auto history = co_await reader_.read(std::move(need), std::move(after_read));
-    if (!history) co_return history.error();
-    if (*history != found_.searched) co_await find_target();
+    const auto read = co_await reader_.read(std::move(need), std::move(after_read));
+    if (!read) co_return read.error();
+    if (read->history != found_.searched) co_await find_target();
     if (has_skipped_backups(reader_.inventory(), question_, last_backups_)) {
       reader_.options().note(fmt::format(
           "Searched {} of {} backups. --file reads any other one from `etcd-monitor backup list`.",
