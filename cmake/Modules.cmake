@@ -1,5 +1,5 @@
-# etcdmon_module(NAME [COLD] [FUZZED] [EXCEPT REGEX] [GENERATED ...] [LIBS ...] [TEST_LIBS ...]): one static library and one test program for
-# each module of src/. It finds its sources by itself: x.cpp belongs to the library, x_test.cpp and testing/x.cpp to the test program.
+# etcdmon_module(NAME [COLD] [FUZZED] [EXCEPT REGEX] [GENERATED ...] [LIBS ...] [TEST_LIBS ...] [SIMULATIONS ...]): one static library and one
+# test program for each module of src/. It finds its sources by itself: x.cpp belongs to the library, x_test.cpp and testing/x.cpp to the test program.
 # EXCEPT: sources that other targets compile. GENERATED: sources outside the folder. TEST_LIBS: what only the tests link.
 # COLD: code that waits for people, files or networks gains nothing from -O2, which costs a fifth of its build.
 # FUZZED: fuzzers feed it and need its coverage counters, which cost a quarter of a build.
@@ -39,7 +39,7 @@ endfunction()
 set(ETCDMON_FUZZ_COUNTERS -fsanitize-coverage=inline-8bit-counters,indirect-calls,trace-cmp,pc-table)
 
 function(etcdmon_module name)
-  cmake_parse_arguments(arg "COLD;FUZZED" "EXCEPT" "GENERATED;LIBS;TEST_LIBS" ${ARGN})
+  cmake_parse_arguments(arg "COLD;FUZZED" "EXCEPT" "GENERATED;LIBS;TEST_LIBS;SIMULATIONS" ${ARGN})
   set(target etcdmon_${name})
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *.cpp)
   if(arg_EXCEPT)
@@ -74,7 +74,8 @@ function(etcdmon_module name)
   endforeach()
 
   if(ETCDMON_TESTS AND tests)
-    etcdmon_test(${name}_test SOURCES ${tests} LIBS ${target} ${arg_LIBS} ${arg_TEST_LIBS} re2)
+    set(ETCDMON_TOGETHER ON)
+    etcdmon_test(${name}_test SOURCES ${tests} LIBS ${target} ${arg_LIBS} ${arg_TEST_LIBS} re2 SIMULATIONS ${arg_SIMULATIONS})
   endif()
 endfunction()
 
@@ -137,9 +138,13 @@ function(etcdmon_pkg_config name description)
   install(FILES ${CMAKE_CURRENT_BINARY_DIR}/${name}.pc DESTINATION ${folder} COMPONENT library)
 endfunction()
 
-# etcdmon_test(NAME SOURCES ... LIBS ... [LABEL unit|week|integration|ctl|chaos|e2e|toolchain] [TIMEOUT seconds])
+if(ETCDMON_TESTS)
+  add_custom_target(week_tests)
+endif()
+# etcdmon_test(NAME SOURCES ... LIBS ... [LABEL unit|week|integration|ctl|chaos|e2e|toolchain] [TIMEOUT seconds] [SIMULATIONS ...])
+# SIMULATIONS: filters for the slow cases of a program of unit tests. `make test` plays an eighth of them, and the label `week` all.
 function(etcdmon_test name)
-  cmake_parse_arguments(arg "" "LABEL;TIMEOUT" "SOURCES;LIBS" ${ARGN})
+  cmake_parse_arguments(arg "" "LABEL;TIMEOUT" "SOURCES;LIBS;SIMULATIONS" ${ARGN})
   if(NOT arg_LABEL)
     set(arg_LABEL unit)
   endif()
@@ -158,11 +163,17 @@ function(etcdmon_test name)
   # Starting a program costs more than most cases do, above all with sanitizers: those of a program of unit tests are one entry
   # of ctest, those of `integration` are dealt out to six.
   if(arg_LABEL MATCHES "^(unit|week)$")
-    add_test(NAME ${name} COMMAND ${name} --gtest_brief=1)
+    list(JOIN arg_SIMULATIONS ":" slow)
+    add_test(NAME ${name} COMMAND ${name} --gtest_brief=1 --gtest_filter=*-${slow})
     set_tests_properties(${name} PROPERTIES LABELS ${arg_LABEL} TIMEOUT 1200 PROCESSORS 4)
-    # With sanitizers these take minutes. A first run has no recorded times, and would start them last.
-    if(name MATCHES "^(replay|repair|collect)_test$")
-      set_tests_properties(${name} PROPERTIES COST 200)
+    if(slow)
+      foreach(part Sample Simulations)
+        add_test(NAME ${name}.${part} COMMAND ${name} --gtest_brief=1 --gtest_filter=${slow})
+        # A first run has no recorded times, and would start them last.
+        set_tests_properties(${name}.${part} PROPERTIES LABELS week TIMEOUT 1200 PROCESSORS 4 COST 200)
+      endforeach()
+      set_tests_properties(${name}.Sample PROPERTIES LABELS unit ENVIRONMENT "GTEST_TOTAL_SHARDS=8;GTEST_SHARD_INDEX=7")
+      add_dependencies(week_tests ${name})
     endif()
     return()
   endif()

@@ -1,6 +1,6 @@
 # Unity builds: the sources of a folder are compiled as one, since parsing headers is a third of a build from nothing. So the local names
 # of a folder's sources must differ. Where ETCDMON_TOGETHER is set, that holds for all sources of the target: modules with many small
-# folders take half the time then. `dev` compiles each source alone.
+# folders take half the time then. It always holds for a module's tests. `dev` compiles each source alone.
 set(ETCDMON_EDITED "" CACHE STRING "Sources that are being edited, relative to the project; scripts/build.sh sets it")
 
 # etcdmon_unity_group(NAME SOURCE ...): compiles the sources as one, except those that are being edited, so that the next edit recompiles

@@ -39,7 +39,9 @@ if(NOT ETCDMON_OS_FOLDERS)
   endif()
 endif()
 
-set(modules ${ETCDMON_MODULES})
+# Ninja builds in this order. `cli` is the largest unit, and would otherwise run alone at the end.
+set(modules cli ${ETCDMON_MODULES})
+list(REMOVE_DUPLICATES modules)
 if(ETCDMON_CLIENT_ONLY)
   set(modules os base async model net rpc etcd client)
 endif()
@@ -48,3 +50,12 @@ foreach(module IN LISTS modules)
     add_subdirectory(${ETCDMON_FOLDER_${module}})
   endif()
 endforeach()
+
+if(TARGET etcd-monitor)
+  get_property(loaded GLOBAL PROPERTY ETCDMON_LOADED_LIBRARIES)
+  add_custom_target(runtime_packages
+    COMMAND ${PROJECT_SOURCE_DIR}/scripts/package/runtime-packages.sh $<TARGET_FILE:etcd-monitor> ${loaded} > ${PROJECT_BINARY_DIR}/runtime-packages
+    DEPENDS etcd-monitor
+    COMMENT "Writing ${PROJECT_BINARY_DIR}/runtime-packages"
+    VERBATIM)
+endif()

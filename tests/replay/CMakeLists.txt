@@ -1,7 +1,8 @@
 # Replays the recordings in tests/data/stories.
 etcdmon_test(replay_test SOURCES check_test.cpp known_differences.cpp lead_test.cpp moved_story.cpp pair_test.cpp reader.cpp reader_test.cpp replay.cpp
              replay_test.cpp sequences_test.cpp stories.cpp timeline.cpp ${PROJECT_SOURCE_DIR}/src/monitoring/collect/testing/test_cluster.cpp
-             LIBS etcdmon_app nlohmann_json::nlohmann_json yaml-cpp ZLIB::ZLIB)
+             LIBS etcdmon_app nlohmann_json::nlohmann_json yaml-cpp ZLIB::ZLIB
+             SIMULATIONS Stories/* Pairs/* Sequences.*)
 target_include_directories(replay_test PRIVATE ${PROJECT_SOURCE_DIR}/tests)
 
 find_package(Python3 3.11 REQUIRED COMPONENTS Interpreter)

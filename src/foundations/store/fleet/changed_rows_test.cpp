@@ -41,11 +41,11 @@ constexpr const char* kRows =
        INSERT INTO audit(at, who, how, remote, what, target, status, why)
          VALUES(1, 'ann', 'password', '', 'login', '', 200, '');)";
 
-struct Case {
+struct RowCase {
   const char* name;
   const char* changes;
 };
-constexpr Case kCases[] = {
+constexpr RowCase kCases[] = {
     {"Insert", "INSERT INTO record VALUES('silence', 'b', 'new')"},
     {"Replace", "INSERT OR REPLACE INTO record VALUES('silence', 'a', 'other')"},
     {"Update", "UPDATE outbox SET body='other'"},
@@ -54,7 +54,7 @@ constexpr Case kCases[] = {
     {"Ignored", "INSERT OR IGNORE INTO record VALUES('silence', 'a', 'x'), ('silence', 'd', 'y')"},
 };
 
-class Copies : public testing::TestWithParam<Case> {};
+class Copies : public testing::TestWithParam<RowCase> {};
 
 TEST_P(Copies, FollowTheChanges) {
   auto state = new_state();

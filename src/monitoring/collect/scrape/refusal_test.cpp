@@ -18,16 +18,17 @@ model::ProbeOutcome failed(Duration sent, Error error, Duration took = 1ms) {
   return {at(sent), at(sent + took), std::move(error)};
 }
 const Error kTimedOut{ErrorCode::kDeadlineExceeded, "no answer in time", Cause::kTimeout};
-const Error kDenied = etcd_error(ErrorCode::kPermissionDenied, "etcdserver: permission denied");
+const Error kNoPermission =
+    etcd_error(ErrorCode::kPermissionDenied, "etcdserver: permission denied");
 
 TEST(Refusal, IsLoggedOnceAndTriedAgainEveryHour) {
   Refusal refusal;
-  EXPECT_EQ(refusal.note(failed(0s, kDenied)), Refusal::Change::kNone);
+  EXPECT_EQ(refusal.note(failed(0s, kNoPermission)), Refusal::Change::kNone);
   EXPECT_TRUE(refusal.allows(at(6s))) << "one refusal is normal after a login";
-  EXPECT_EQ(refusal.note(failed(6s, kDenied)), Refusal::Change::kBegins);
+  EXPECT_EQ(refusal.note(failed(6s, kNoPermission)), Refusal::Change::kBegins);
   EXPECT_FALSE(refusal.allows(at(1h)));
   EXPECT_TRUE(refusal.allows(at(1h + 7s)));
-  EXPECT_EQ(refusal.note(failed(1h + 7s, kDenied)), Refusal::Change::kNone);
+  EXPECT_EQ(refusal.note(failed(1h + 7s, kNoPermission)), Refusal::Change::kNone);
   EXPECT_FALSE(refusal.allows(at(2h)));
   EXPECT_TRUE(refusal.allows(at(2h + 8s)));
   EXPECT_EQ(refusal.note(answered(2h + 8s, 2ms)), Refusal::Change::kEnds);
