@@ -13,6 +13,8 @@ from typing import Any, Dict
 
 from repair_case import MIB, MONITOR, RepairCase
 
+QUOTA = 12 * MIB
+
 
 class FollowedSteps(RepairCase):
     def next_step(self) -> Dict[str, Any]:
@@ -37,15 +39,25 @@ class FollowedSteps(RepairCase):
     def evidence(self) -> str:
         return f"{self.next_step()}\n{super().evidence()}"
 
+    def fill_learner(self, name: str) -> bool:
+        """The voters may be full first, since their files have other free pages. Then they get room for more."""
+        self.fill()
+        with urllib.request.urlopen(f"{self.cluster.url(name)}/v3/maintenance/status", b"{}", timeout=30) as status:
+            if int(json.load(status)["dbSize"]) >= QUOTA - 1.5 * MIB:
+                return True
+        self.cluster.ctl("--command-timeout=60s", "defrag")
+        self.cluster.ctl("alarm", "disarm")
+        return False
+
     def test_full_databases(self) -> None:
-        self.start_cluster(f"--quota-backend-bytes={12 * MIB}")
+        self.start_cluster(f"--quota-backend-bytes={QUOTA}")
         self.start_repairing({})
         self.fill()
         self.follow("compaction", "defrag", "alarm disarm")
 
         self.add_learner("m4")
         self.wait("the learner", lambda: all(each["db_size"] for each in self.api("cluster/members")["members"]))
-        self.fill()
+        self.wait("a full learner", lambda: self.fill_learner("m4"))
         revision = json.loads(self.cluster.ctl("endpoint", "status", "-w", "json"))[0]["Status"]["header"]["revision"]
         self.cluster.ctl("compaction", "--physical", str(revision))
         self.cluster.ctl("--command-timeout=60s", "defrag")
