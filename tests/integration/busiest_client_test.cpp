@@ -61,7 +61,7 @@ TEST(BusiestClient, IsFoundByItsPresentTraffic) {
   AdvisedCluster cluster;
   cluster["s1"].url = fmt::format("http://127.0.0.1:{}", listener.local_endpoint().port());
   const auto start = [&cluster](ClientLoad load) {
-    const auto command = find_busiest_client(cluster.facts, load).command;
+    const auto command = find_busiest_client(cluster.facts, load).script.lines;
     // Its second line reads the member's log.
     return std::async(std::launch::async, [line = command.substr(0, command.find('\n'))] {
       return kit::run_checked({"sh", "-c", line});

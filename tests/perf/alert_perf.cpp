@@ -14,6 +14,7 @@
 #include "alert/engine/engine.hpp"
 #include "alert/engine/live_source.hpp"
 #include "alert/rules/rule_settings.hpp"
+#include "alert/testing/concluded.hpp"
 #include "model/testing/states.hpp"
 
 namespace {
@@ -112,7 +113,7 @@ class Cluster {
 
  private:
   std::string name_;
-  alert::Engine engine_;
+  alert::WordedEngine engine_;
   alert::LiveSource source_;
   alert::Thresholds thresholds_;
   model::Observation seen_;

@@ -8,9 +8,14 @@
 
 namespace etcdmon {
 
-/// " --cluster=NAME". With a name such as "1" or "true", that would be etcdctl's switch.
+/// With a name such as "1" or "true", --cluster would be etcdctl's switch.
+inline const char* ctl_cluster_flag_name(const std::string& name) {
+  return parse_go_bool(name).has_value() ? "cluster-name" : "cluster";
+}
+
+/// " --cluster=NAME"
 inline std::string ctl_cluster_flag(const std::string& name) {
-  return (parse_go_bool(name).has_value() ? " --cluster-name=" : " --cluster=") + shell_word(name);
+  return std::string(" --") + ctl_cluster_flag_name(name) + '=' + shell_word(name);
 }
 
 }  // namespace etcdmon

@@ -1,8 +1,8 @@
-// model/advice.hpp: what an operator should do next.
+// model/advice.hpp: what an operator should do next, as it is printed.
 #pragma once
 
-#include <cstddef>
 #include <string>
+#include <utility>
 
 namespace etcdmon::model {
 
@@ -17,15 +17,14 @@ struct Advice {
   std::string where{};         ///< "Run as root on the monitor's host"; empty: `host` says it all
   std::string then{};          ///< a sentence after the command: "If etcd does not come up, …:"
   std::string then_command{};  ///< the command that `then` introduces; empty: none
-  /// Where the instruction begins in `text`. What precedes it states the cause, for messages and
-  /// lists that have no other place for it. It is not saved.
-  std::size_t instruction_at = 0;
+  /// `text` without the sentences that state the cause, which it has for messages and lists. Empty:
+  /// it has none. It is not saved.
+  std::string instruction{};
 
   /// For a page that states the cause itself.
   Advice without_cause() const {
     auto step = *this;
-    step.text.erase(0, instruction_at);
-    step.instruction_at = 0;
+    if (!instruction.empty()) step.text = std::exchange(step.instruction, {});
     return step;
   }
 

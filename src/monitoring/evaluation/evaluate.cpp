@@ -11,6 +11,7 @@
 #include "alert/problem/maintenance/progress.hpp"
 #include "alert/problem/maintenance/shared_step.hpp"
 #include "alert/rules/reported.hpp"
+#include "alert/words/alert_texts.hpp"
 #include "alert/words/conclusion/conclusion.hpp"
 #include "alert/words/conclusion/lead.hpp"
 #include "alert/words/maintenance/steps.hpp"
@@ -109,8 +110,8 @@ model::MaintenancePtr follow_maintenance(const ClusterView& view, const Input& i
   if (!input.maintenance) return nullptr;
   auto followed = *input.maintenance;
   alert::follow(view, input.other_work, followed);
-  followed.steps = alert::planned_steps(view, followed, state.engine.access(),
-                                        collect::is_loss_suspected(*state.judged));
+  followed.steps =
+      alert::planned_steps(view, followed, state.access, collect::is_loss_suspected(*state.judged));
   return std::make_shared<const model::Maintenance>(std::move(followed));
 }
 
@@ -135,7 +136,8 @@ void record_problems(State& state, const alert::RuleInput& evidence, ClusterView
 void conclude_view(State& state, model::Diagnosis diagnosis, const alert::RuleInput& evidence,
                    ClusterView& view) {
   auto ranked = alert::rank_view(view, state.problems.reported(), std::move(diagnosis));
-  auto lead = alert::choose_lead(view, ranked, state.engine, evidence);
+  auto lead =
+      alert::choose_lead(view, ranked, {state.engine, state.alert_causes, state.access, evidence});
   if (lead && view.maintenance) share_step(static_cast<bool>(ranked.named), *lead, view);
   view.conclusion =
       alert::conclude(view, std::move(ranked), std::move(lead), state.limits, state.published.get(),
@@ -191,11 +193,13 @@ Evaluation evaluate(State state, Input input, const alert::Thresholds& threshold
                                   .forecasts = &reports.forecasts,
                                   .circumstances = view.circumstances.get(),
                                   .is_loss_suspected = collect::is_loss_suspected(*state.judged)};
-  state.engine.set_filling(reports.filling);
+  state.alert_causes.set_filling(reports.filling);
   if (has_first_answers(view, state.started) &&
       (!needs_recovery || input.recovery->damage == damage)) {
     state.series.set_members(std::move(input.series), now);
-    output.events.alerts = state.engine.step(now, evidence);
+    auto& events = output.events.alerts = state.engine.step(now, evidence);
+    state.alert_causes.step(state.engine, evidence, events);
+    alert::word_alerts(state.engine, state.alert_causes, state.access, events);
   }
   join_incidents(state, view, input.expired_leases, output.events);
   view.alerts = state.engine.active();

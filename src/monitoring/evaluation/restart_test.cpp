@@ -4,7 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "alert/words/headline/headline.hpp"
+#include "alert/rules/impact.hpp"
 #include "alert/words/headline/incident_summary.hpp"
 #include "collect/testing/test_cluster.hpp"
 #include "evaluation/evaluate.hpp"

@@ -6,9 +6,10 @@
 namespace etcdmon::evaluation {
 
 State::State(const std::string& cluster, const std::vector<alert::ActiveRule>& rules,
-             alert::EtcdAccess access,
+             alert::EtcdAccess etcd_access,
              const SharedValue<std::map<std::string, std::string>>& cluster_labels)
-    : engine(cluster, rules, std::move(access), *cluster_labels),
+    : engine(cluster, rules, *cluster_labels),
+      access(std::move(etcd_access)),
       labels(cluster_labels),
       limits(alert::metric_limits(rules)) {
   auto empty = std::make_shared<model::ClusterView>();

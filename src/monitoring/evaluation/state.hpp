@@ -8,11 +8,13 @@
 #include <string>
 #include <vector>
 
+#include "alert/cause/alert_causes.hpp"
 #include "alert/cause/cause_recorder.hpp"
 #include "alert/engine/engine.hpp"
 #include "alert/engine/live_source.hpp"
 #include "alert/problem/record/restored_alerts.hpp"
 #include "alert/rules/metric_limits.hpp"
+#include "alert/words/command/access.hpp"
 #include "collect/judge/judge.hpp"
 #include "model/cluster_view.hpp"
 
@@ -24,7 +26,7 @@ inline constexpr std::chrono::seconds kRestorePatience{90};
 struct State {
   explicit State(const std::string& cluster,
                  const std::vector<alert::ActiveRule>& rules = alert::default_rules(),
-                 alert::EtcdAccess access = {},
+                 alert::EtcdAccess etcd_access = {},
                  const SharedValue<std::map<std::string, std::string>>& cluster_labels = {});
 
   /// From the next evaluation on.
@@ -40,6 +42,8 @@ struct State {
 
   collect::JudgeStatePtr judged = collect::make_judge_state();
   alert::Engine engine;
+  alert::AlertCauses alert_causes;
+  alert::EtcdAccess access;                                ///< for the commands in next steps
   SharedValue<std::map<std::string, std::string>> labels;  ///< of the cluster's configuration
   std::vector<alert::MetricLimit> limits;                  ///< of the engine's rules
   alert::LiveSource series;  ///< has the places of the series that users' rules select

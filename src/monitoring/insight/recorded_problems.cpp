@@ -11,6 +11,7 @@
 #include <nlohmann/json.hpp>
 
 #include "alert/engine/engine_state.hpp"
+#include "alert/rules/impact.hpp"
 #include "base/rfc3339.hpp"
 #include "base/units.hpp"
 

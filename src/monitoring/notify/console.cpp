@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "alert/rules/rule.hpp"
+#include "alert/words/notified_alert.hpp"
 #include "alert/words/runbooks/runbooks.hpp"
 #include "base/printable_text.hpp"
 #include "notify/text.hpp"

@@ -12,6 +12,7 @@
 #include <gtest/gtest.h>
 
 #include "alert/engine/engine.hpp"
+#include "alert/testing/concluded.hpp"
 #include "base/etcd_error.hpp"
 #include "model/testing/all_checks.hpp"
 #include "model/testing/states.hpp"
@@ -209,7 +210,7 @@ bool is_sent(std::string_view name) {
 
 // Whether the default rules raise this alert, as a warning at least, while nothing is repaired.
 bool fires(Site& site, std::string_view rule) {
-  alert::Engine engine("prod");
+  alert::WordedEngine engine("prod");
   const alert::Thresholds thresholds;
   for (const auto until = site.now() + 20min; site.now() < until; site.cluster.advance(5s)) {
     const auto view = site.cluster.view();

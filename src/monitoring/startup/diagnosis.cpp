@@ -2,12 +2,11 @@
 
 #include <algorithm>
 #include <array>
-#include <functional>
 #include <tuple>
 #include <utility>
 #include <vector>
 
-#include <boost/algorithm/string/replace.hpp>
+#include <boost/algorithm/string/erase.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -29,25 +28,11 @@ namespace {
 
 using Findings = std::vector<StartFinding>;
 
-// Whether two texts differ only in the members that they name.
-bool are_alike(const Situation& situation, std::string a, std::string b) {
-  std::vector<std::string> words;
-  for (const auto& each : situation.subjects())
-    words.insert(words.end(), {each.name(), each.site().host});
-  // One name may begin with another.
-  std::ranges::sort(words, std::greater());
-  for (const auto& word : words) {
-    boost::algorithm::replace_all(a, word, "*");
-    boost::algorithm::replace_all(b, word, "*");
-  }
-  return a == b;
-}
-
-bool belong_together(const Situation& situation, const StartFinding& a, const StartFinding& b) {
+bool belong_together(const StartFinding& a, const StartFinding& b) {
   if (a.cause != b.cause) return false;
-  return a.headline == b.headline ||
-         (are_alike(situation, a.fix.summary, b.fix.summary) &&
-          (a.cause != kUnknownCause || are_alike(situation, a.headline, b.headline)));
+  // A headline that names no member is about the whole cluster.
+  return a.headline == b.headline || (a.fix.summary.key == b.fix.summary.key &&
+                                      (a.cause != kUnknownCause || a.particulars == b.particulars));
 }
 
 // The same step may have been declared for different members.
@@ -82,11 +67,10 @@ void add_unique(auto& items, const auto& item) {
 }
 
 // What all members have in common is shown once. Other evidence says whom it is about.
-std::vector<Evidence> combine_evidence(const Situation& situation, const Findings& group) {
+std::vector<Evidence> combine_evidence(const Findings& group) {
   std::vector<Evidence> all;
   for (const auto& finding : group) {
-    if (!are_alike(situation, finding.headline, group.front().headline))
-      all.push_back({finding.headline});
+    if (finding.particulars != group.front().particulars) all.push_back({finding.headline});
     for (auto evidence : finding.evidence) {
       const auto has_it = [&evidence](const StartFinding& each) {
         return std::ranges::count(each.evidence, evidence.text, &Evidence::text) > 0;
@@ -102,16 +86,16 @@ std::vector<Evidence> combine_evidence(const Situation& situation, const Finding
   return all;
 }
 
-StartFinding combine(const Situation& situation, const Findings& group) {
+StartFinding combine(const Findings& group) {
   auto all = group.front();
-  all.evidence = combine_evidence(situation, group);
+  all.evidence = combine_evidence(group);
   std::vector<std::string> not_in_headline;
   std::vector<std::string> not_in_summary;
   for (const auto& finding : group) {
     for (const auto& member : finding.members) {
       add_unique(all.members, member);
       if (finding.headline != all.headline) add_unique(not_in_headline, member);
-      if (finding.fix.summary != all.fix.summary) add_unique(not_in_summary, member);
+      if (finding.fix.summary.text != all.fix.summary.text) add_unique(not_in_summary, member);
     }
     const auto earlier = all.fix.steps;
     for (const auto& step : finding.fix.steps)
@@ -138,18 +122,17 @@ std::string describe_undo(const std::vector<FixStep>& steps) {
 
 // Members with the same cause and the same kind of fix get one finding. Only the first fix may
 // change the member list, since each was made for the list as it is now. Sets `Fix::undo`.
-Findings combine_findings(const Situation& situation, Findings findings) {
+Findings combine_findings(Findings findings) {
   std::vector<Findings> groups;
   for (auto& finding : findings) {
-    const auto same = std::ranges::find_if(groups, [&](const Findings& group) {
-      return belong_together(situation, group.front(), finding);
-    });
+    const auto same = std::ranges::find_if(
+        groups, [&](const Findings& group) { return belong_together(group.front(), finding); });
     (same == groups.end() ? groups.emplace_back() : *same).push_back(std::move(finding));
   }
   defer_later_changes(groups);
   Findings combined;
   for (const auto& group : groups) {
-    auto& fix = combined.emplace_back(combine(situation, group)).fix;
+    auto& fix = combined.emplace_back(combine(group)).fix;
     fix.undo = describe_undo(fix.steps);
   }
   return combined;
@@ -160,8 +143,9 @@ MaybeFinding from_known_message(const Situation& /*situation*/, const Subject& s
   const auto* const message = subject.start().failure_message;
   if (message == nullptr || message->is_generic || message->kind == model::CauseKind::kNetwork)
     return {};
-  auto finding = finding_for(subject, "logged-error",
-                             fmt::format("{}: {}", subject.name(), message->headline));
+  auto finding =
+      finding_for(subject, "logged-error", fmt::format("{}: {}", subject.name(), message->headline),
+                  std::string(message->headline));
   finding.fix = change_host(std::string(message->meaning), subject,
                             step_for(subject, std::string(message->next)));
   return finding;
@@ -200,7 +184,8 @@ StartFinding unexplained(const Situation& situation, const Subject& subject) {
     auto finding =
         finding_for(subject, kUnknownCause,
                     fmt::format("{} does not start, and Bitnami's scripts hide the log of etcd.",
-                                subject.name()));
+                                subject.name()),
+                    "hidden log");
     finding.fix = change_host("Do not move any data before you have seen that log.", subject,
                               step_for(subject,
                                        "Set BITNAMI_DEBUG=true (in the chart: image.debug=true), "
@@ -228,7 +213,7 @@ StartFinding unexplained(const Situation& situation, const Subject& subject) {
                                                                      : "does not answer";
   auto finding =
       finding_for(subject, kUnknownCause,
-                  fmt::format("{} {}, and the cause is unknown.", subject.name(), state));
+                  fmt::format("{} {}, and the cause is unknown.", subject.name(), state), state);
   if (!start.has_failed() && !start.last_error.empty())
     finding.evidence.push_back(subject.quote(start.last_error));
   if (!client.error.empty()) finding.evidence.push_back({client.error});
@@ -344,8 +329,15 @@ std::string_view name_of(Progress progress) {
   return kNames.at(static_cast<std::size_t>(progress));
 }
 
-StartFinding finding_for(const Subject& subject, std::string_view cause, std::string headline) {
-  StartFinding finding{cause, {subject.name()}, std::move(headline)};
+StartFinding finding_for(const Subject& subject, std::string_view cause, std::string headline,
+                         std::string particulars) {
+  // Paths and URLs often differ between members only in these.
+  for (const auto& own : {subject.site().host, subject.name()})
+    boost::algorithm::erase_all(particulars, own);
+  StartFinding finding{.cause = cause,
+                       .members = {subject.name()},
+                       .headline = std::move(headline),
+                       .particulars = std::move(particulars)};
   if (subject.start().has_failed())
     finding.evidence.push_back(subject.quote(subject.start().failure_quote));
   return finding;
@@ -395,7 +387,7 @@ StartDiagnosis diagnose_start(const StartFacts& facts) {
     copy_before_start(situation, fix);
     if (fix.outcome.empty()) fix.outcome = expected_outcome(situation, fix);
   }
-  findings = combine_findings(situation, std::move(findings));
+  findings = combine_findings(std::move(findings));
   ask_about_addresses(diagnosis);
   return diagnosis;
 }

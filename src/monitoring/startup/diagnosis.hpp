@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace etcdmon::startup {
@@ -57,8 +58,26 @@ struct FixStep {
   bool operator==(const FixStep&) const = default;
 };
 
+/// What to do, in a few sentences. Members get one fix if theirs have the same key.
+struct Summary {
+  Summary() = default;
+  /// For sentences that do not name the member: they are their own key.
+  Summary(std::string sentences) : text(sentences), key(std::move(sentences)) {}
+  Summary(const char* sentences) : Summary(std::string(sentences)) {}
+  Summary(std::string_view kind, std::string sentences) : text(std::move(sentences)), key(kind) {}
+
+  /// Adds sentences that do not name the member.
+  void operator+=(std::string_view sentences) {
+    text += sentences;
+    key += sentences;
+  }
+
+  std::string text;
+  std::string key;
+};
+
 struct Fix {
-  std::string summary{};
+  Summary summary{};
   std::vector<FixStep> steps{};  ///< in this order
   /// A sentence with its conditions, which stands for the steps if their needs are not met.
   std::string mention{};
@@ -76,6 +95,8 @@ struct StartFinding {
   std::string headline{};
   std::vector<Evidence> evidence{};
   Fix fix{};
+  /// What the headline adds to the cause and the member, such as a flag or a path.
+  std::string particulars{};
 };
 
 enum class Progress : std::uint8_t {

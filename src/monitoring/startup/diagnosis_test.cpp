@@ -441,7 +441,7 @@ TEST(LastStarts, ReplaceTheAdviceOfSingleLines) {
   std::vector<std::string> log{start_line(1), fatal_line("walpb: crc mismatch")};
   const auto failing = explain(log);
   EXPECT_EQ(failing.start.at(0).cause, "wal-damaged");
-  EXPECT_THAT(failing.start.at(0).fix.summary, HasSubstr("Do not move"));
+  EXPECT_THAT(failing.start.at(0).fix.summary.text, HasSubstr("Do not move"));
   EXPECT_THAT(failing.start.at(0).fix.steps.back().text, HasSubstr("/data/member/snap/db"));
   EXPECT_EQ(failing.problems.at(0).standing, etcdlog::Standing::kDiagnosed);
 

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
-#include "base/shell_word.hpp"
 #include "startup/facts.hpp"
 #include "startup/finding_json.hpp"
 
@@ -18,10 +18,12 @@ namespace {
 using etcdlog::LoggedProblem;
 using etcdlog::Standing;
 
-std::string plain_command(std::string_view command, std::span<const std::string> endpoints) {
-  const auto urls = fmt::to_string(fmt::join(endpoints, ","));
-  return fmt::format("etcd-monitor {}{}", command,
-                     urls.empty() ? "" : " --endpoints=" + shell_word(urls));
+std::string plain_command(model::Command command) {
+  if (const auto urls = std::exchange(command.endpoints, {}); !urls.empty())
+    command.arguments.push_back(model::flag("endpoints", fmt::to_string(fmt::join(urls, ","))));
+  const auto& verb = definition_of(command.verb);
+  return fmt::format("etcd-monitor {}{}{}", verb.family == model::CommandFamily::kCtl ? "ctl " : "",
+                     verb.words, to_text(command.arguments));
 }
 
 // A member that has started and then lost its quorum has another kind of problem.
@@ -88,7 +90,7 @@ ExplainedLog explain(const etcdlog::LogReader& reader, std::size_t limit) {
                holds_for_writers(facts, problem, has_not_started)) {
       problem.standing = Standing::kDiagnosed;
       problem.next = {fmt::format("{} {}", explanation.start.front().headline,
-                                  explanation.start.front().fix.summary),
+                                  explanation.start.front().fix.summary.text),
                       {}};
     }
   }

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "distribution/distribution.hpp"
+#include "model/command.hpp"
 #include "model/known_cluster.hpp"
 #include "startup/host_report.hpp"
 
@@ -70,9 +71,8 @@ struct Site {
 
 /// The commands of this program that a fix needs, as the user would type them.
 struct OwnCommands {
-  /// `etcd-monitor COMMAND` with the user's settings, for the cluster at `endpoints`. If that is
-  /// empty, the user's endpoints apply.
-  std::function<std::string(std::string_view command, std::span<const std::string> endpoints)> run;
+  /// Prints one with the user's settings.
+  std::function<std::string(const model::Command& command)> run;
   std::string run_with{};        ///< the value of --run-with; empty: ssh
   bool has_certificate = false;  ///< the user's settings name a client certificate
 };

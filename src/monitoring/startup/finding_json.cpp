@@ -41,7 +41,7 @@ std::string to_json(std::span<const StartFinding> findings) {
              {"members", json::array()},
              {"headline", known_text(finding.headline)},
              {"evidence", json::array()},
-             {"next", known_text(finding.fix.summary)},
+             {"next", known_text(finding.fix.summary.text)},
              {"steps", json::array()},
              {"outcome", known_text(finding.fix.outcome)},
              {"undo", known_text(finding.fix.undo)}};

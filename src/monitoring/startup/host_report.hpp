@@ -123,6 +123,7 @@ struct FileOwner {
 /// The scripts print one fact on each line: a word, which each field names here, and its value.
 /// What they could not read is missing, and must not be taken for its opposite. All texts are
 /// printable.
+// lint: allow(members): one for each line that report_host.sh prints
 struct HostReport {
   enum class State : std::uint8_t { kUnknown, kRunning, kStopped, kMissing };
   enum class Files : std::uint8_t { kUnknown, kNone, kNoWal, kWal };

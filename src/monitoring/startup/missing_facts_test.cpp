@@ -72,8 +72,8 @@ StartFacts read_recording(const std::filesystem::path& path) {
     text.append(buffer.data(), static_cast<std::size_t>(size));
   ::gzclose(file);
   auto facts = from_recording(text);
-  facts.commands.run = [](std::string_view command, std::span<const std::string>) {
-    return std::string(command);
+  facts.commands.run = [](const model::Command& command) {
+    return std::string(definition_of(command.verb).words) + to_text(command.arguments);
   };
   for (auto& site : facts.sites) remove_lines(site.report, "log");
   return facts;
@@ -198,7 +198,7 @@ class FullDiagnosis {
     fix.steps.front().site = &site;
     const auto is_here = [&site](const Subject& subject) { return &subject.site() == &site; };
     return std::ranges::any_of(situation_.subjects(), is_here) &&
-           choose_fix(situation_, {fix}).summary == fix.summary;
+           choose_fix(situation_, {fix}).summary.key == fix.summary.key;
   }
 
   const StartFacts& facts_;

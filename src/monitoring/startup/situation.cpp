@@ -384,15 +384,14 @@ std::vector<EarlierState> Situation::past_of(const Subject& subject) const {
   return past;
 }
 
-std::string Situation::own_command(std::string_view command, const Subject* quorum) const {
-  std::vector<std::string> endpoints;
+std::string Situation::own_command(model::Command command, const Subject* quorum) const {
   for (const auto& subject : subjects_) {
     const auto& client = subject.site().client;
     if (quorum != nullptr && client.has_quorum && subject.cluster() == quorum->cluster() &&
         client.members.size() == quorum->site().client.members.size())
-      endpoints.push_back(client.url);
+      command.endpoints.push_back(client.url);
   }
-  return facts_->commands.run(command, endpoints);
+  return facts_->commands.run(command);
 }
 
 }  // namespace etcdmon::startup

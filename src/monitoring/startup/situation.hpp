@@ -72,13 +72,9 @@ class Situation {
   /// What the newest backup and the monitor know of the cluster in which `subject` serves.
   std::vector<EarlierState> past_of(const Subject& subject) const;
 
-  /// `etcd-monitor COMMAND` for the members that answer together with `quorum`; for nullptr, with
-  /// the user's endpoints.
-  std::string own_command(std::string_view command, const Subject* quorum = nullptr) const;
-  std::string own_command(std::string_view command,
-                          const std::vector<std::string>& endpoints) const {
-    return facts_->commands.run(command, endpoints);
-  }
+  /// Prints the command for the members that answer together with `quorum`; for nullptr, with its
+  /// own endpoints, or else the user's.
+  std::string own_command(model::Command command, const Subject* quorum = nullptr) const;
 
  private:
   void add_unanswered(const ClientAnswer& endpoint);

@@ -104,6 +104,7 @@ enum class Reason : std::uint8_t {
 std::string_view name_of(Reason reason);     ///< "", "deletion", "mass_deletion", "change_log"
 Reason parse_reason(std::string_view name);  ///< kNone: unknown
 
+// lint: allow(members): the fields of a stored format
 struct BackupRecord {
   std::string cluster{};
   std::string name{};  ///< of the snapshot file: "prod-20261220T233117Z-r48211.db"

@@ -9,7 +9,7 @@
 
 #include "alert/rules/reported.hpp"
 #include "alert/rules/user/user_rule.hpp"
-#include "alert/words/advice/own_command.hpp"
+#include "alert/words/command/own_command.hpp"
 #include "app/invocations.hpp"
 #include "app/recording.hpp"
 #include "collect/calm.hpp"
@@ -195,8 +195,6 @@ void ClusterMonitor::set_own_work(alert::OwnWork work, bool is_running) {
 }
 
 void ClusterMonitor::set_findings(std::string_view rule, std::vector<alert::Finding> findings) {
-  for (auto& finding : findings)
-    if (finding.next) finding.next = alert::with_monitor_settings(*finding.next, access());
   if (rule == alert::kKeysDeleted) {
     set_circumstance(&alert::Circumstances::deletion,
                      findings.empty() ? std::string() : findings.front().summary);

@@ -136,7 +136,7 @@ class ClusterMonitor {
 
   const std::string& name() const { return options_.collect.cluster; }
   /// How the configuration reaches the cluster, for commands that operators paste.
-  const alert::EtcdAccess& access() const { return evaluator_.state.engine.access(); }
+  const alert::EtcdAccess& access() const { return evaluator_.state.access; }
   /// nullopt: the cluster has not come back empty, or it has its data again.
   std::optional<collect::DataLoss> data_loss() const;
   /// Never null; version 0 before the first step.

@@ -4,7 +4,7 @@
 #include <iterator>
 #include <utility>
 
-#include "alert/words/data_loss.hpp"
+#include "alert/routing/accepted_loss.hpp"
 #include "notify/sending/alert_notifier.hpp"
 
 namespace etcdmon::app {

@@ -36,7 +36,7 @@ struct GivenOption {
 };
 using GivenOptions = std::vector<GivenOption>;
 
-enum class CommandFamily : std::uint8_t { kCluster, kBackup, kCtl };
+using model::CommandFamily;
 
 config::FlagSpec connection_flag(const char* name, const char* variable) {
   return {name, {}, {}, {}, variable, "Connection"};
@@ -44,10 +44,6 @@ config::FlagSpec connection_flag(const char* name, const char* variable) {
 
 std::string absolute_in(const StartPlace& place, const std::string& path) {
   return (std::filesystem::path(place.directory) / path).lexically_normal().string();
-}
-
-std::string as_flag(std::string_view name, const std::string& value) {
-  return fmt::format(" --{}={}", name, shell_word(value));
 }
 
 bool is_given(const GivenOptions& options, std::string_view flag) {
@@ -191,11 +187,11 @@ void add_options(CommandFamily family, const GivenOptions& options, const Cluste
     if (name == "user" && asks_for_password) {
       // Restoring keys needs more rights than monitoring.
       const auto& root = cluster.privileged.user;
-      out.login += as_flag(name, root.empty() ? "root" : root);
+      out.login.push_back(model::flag(name, root.empty() ? "root" : root));
     } else if (!option.is_secret && !option.is_required && !is_only_variable(family, option)) {
       const bool is_login =
           family == CommandFamily::kCtl && (name == "user" || name == "password-file");
-      (is_login ? out.login : out.flags) += as_flag(name, option.value);
+      (is_login ? out.login : out.flags).push_back(model::flag(name, option.value));
     } else if (place.is_container) {
       continue;
     } else if (!option.is_secret) {
@@ -208,16 +204,19 @@ void add_options(CommandFamily family, const GivenOptions& options, const Cluste
 
 // These commands have other flags with the names of etcd's certificates, so they cannot use the
 // file. With authentication, `etcd-monitor login` has saved the address together with the token.
-std::string api_flags(const api::ApiSettings& api, const StartPlace& place) {
+model::Arguments api_flags(const api::ApiSettings& api, const StartPlace& place) {
   constexpr auto kFoundByDefault =
       std::to_array<std::string_view>({"", "0.0.0.0", "::", "127.0.0.1", "localhost"});
   if (api.auth.enabled || api.port == 0) return {};
-  std::string flags;
-  if (std::ranges::count(kFoundByDefault, api.host) == 0) flags += as_flag("api-host", api.host);
-  if (api.port != api::ApiSettings{}.port) flags += as_flag("api-port", fmt::to_string(api.port));
+  model::Arguments flags;
+  if (std::ranges::count(kFoundByDefault, api.host) == 0)
+    flags.push_back(model::flag("api-host", api.host));
+  if (api.port != api::ApiSettings{}.port)
+    flags.push_back(model::flag("api-port", fmt::to_string(api.port)));
   if (api.tls.cert_file.empty()) return flags;
-  return flags + as_flag("api-cert", absolute_in(place, api.tls.cert_file)) +
-         as_flag("api-key", absolute_in(place, api.tls.key_file));
+  flags.push_back(model::flag("api-cert", absolute_in(place, api.tls.cert_file)));
+  flags.push_back(model::flag("api-key", absolute_in(place, api.tls.key_file)));
+  return flags;
 }
 
 // The files of a service are readable only by root.
@@ -248,7 +247,7 @@ alert::Invocations invocations_of(const LoadRequest& request, const Loaded& load
   all.has_one_cluster = loaded.settings.clusters.size() == 1;
   if (!file.empty()) {
     all.config_file = absolute_in(place, file);
-    all.cluster.flags = as_flag("config", all.config_file);
+    all.cluster.flags = {model::flag("config", all.config_file)};
   }
   all.is_service_file = !place.is_container && all.config_file == kServiceConfigFile;
   all.place = place_of(all, request, place);

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "alert/words/advice/own_command.hpp"
+#include "alert/words/command/own_command.hpp"
 #include "app/load_settings.hpp"
 
 namespace etcdmon::app {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "alert/rules/about_monitor.hpp"
+#include "alert/words/notified_alert.hpp"
 #include "app/state_directory.hpp"
 #include "app/state_findings.hpp"
 #include "async/when_all.hpp"

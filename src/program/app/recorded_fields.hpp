@@ -136,7 +136,7 @@ struct StepFormat {
   ETCDMON_FIELDS(model::NextStop, member, obstacle, reason, wait);
   ETCDMON_FIELDS(model::UnsentAlert, alert_id, rule, subject, severity, is_resolved, text, at);
   ETCDMON_FIELDS(model::Advice, text, host, command, touches, title, where, then, then_command,
-                 instruction_at);
+                 instruction);
 };
 
 #undef ETCDMON_FIELDS

@@ -7,9 +7,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "alert/words/advice/own_command.hpp"
+#include "alert/words/command/step.hpp"
 #include "base/printable_text.hpp"
-#include "base/shell_word.hpp"
 
 namespace etcdmon::archiver {
 
@@ -37,19 +36,20 @@ model::Advice step_to_test_key(const backup::BackupsPage& page,
   const auto subject = std::ranges::find_if(page.backups, [&encryption](const auto& each) {
     return backup::can_test_key(each, encryption);
   });
-  std::vector<alert::OwnCommand> commands{{"backup verify"}};
+  std::vector<model::Command> commands{{model::Verb::kBackupVerify}};
   const bool needs_backup = subject == page.backups.end();
   if (needs_backup) {
-    commands.insert(commands.begin(), {"backup now"});
+    commands.insert(commands.begin(), model::Command{model::Verb::kBackupNow});
   } else if (subject != page.backups.begin()) {
-    commands.front().words += " " + shell_word(subject->name);
+    commands.front().arguments = {subject->name};
   }
-  return {.text =
-              "Test the secret key: export AGE_KEY_FILE with the path of its file, and run this "
-              "command. The monitor then encrypts the earlier files.",
-          .host = alert::own_command_host(access),
-          .command = alert::own_commands(access, commands),
-          .touches = "nothing in the cluster; afterwards, all its backups need that key"};
+  return alert::to_advice(
+      {.instruction =
+           "Test the secret key: export AGE_KEY_FILE with the path of its file, and run this "
+           "command. The monitor then encrypts the earlier files.",
+       .commands = std::move(commands),
+       .touches = "nothing in the cluster; afterwards, all its backups need that key"},
+      access);
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 
 #include "alert/cause/facts.hpp"
 #include "alert/rules/rule_input.hpp"
+#include "alert/words/command/access.hpp"
 #include "backup/page.hpp"
 #include "backup/plain_files.hpp"
 

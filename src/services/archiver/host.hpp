@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "alert/rules/rule_input.hpp"
+#include "alert/words/command/access.hpp"
 #include "archiver/restore_step.hpp"
 #include "backup/backup_tracker.hpp"
 #include "backup/settings.hpp"

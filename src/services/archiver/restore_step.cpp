@@ -7,10 +7,9 @@
 
 #include <fmt/format.h>
 
-#include "alert/words/advice/own_command.hpp"
+#include "alert/words/command/own_command.hpp"
 #include "backup/distribution/distribution.hpp"
 #include "base/printable_text.hpp"
-#include "base/shell_word.hpp"
 #include "base/url.hpp"
 
 namespace etcdmon::archiver {
@@ -32,15 +31,13 @@ std::string to_the_second(WallTime time) {
 }
 
 // `variant` gives a plan a directory of its own, since --scripts refuses one that is in use.
-std::string restore_plan_command(const alert::EtcdAccess& access, const std::string& argument,
+std::string restore_plan_command(const alert::EtcdAccess& access, model::Arguments arguments,
                                  const std::string& variant = {},
                                  PlanForm form = PlanForm::kScripts) {
-  std::string command = "backup restore-plan";
-  if (!argument.empty()) command += " " + argument;
   // Scripts need a shell, which the container does not have.
   if (access.enter.empty() && form == PlanForm::kScripts)
-    command += " --scripts=" + shell_word("restore-" + access.cluster + variant);
-  return alert::own_command(access, command);
+    arguments.push_back(model::flag("scripts", "restore-" + access.cluster + variant));
+  return alert::own_command(access, {model::Verb::kRestorePlan, std::move(arguments)});
 }
 
 model::Advice plan_restore_of(const alert::EtcdAccess& access, std::string_view backup,
@@ -111,17 +108,20 @@ PlanForm plan_form_of(const model::Observation& seen) {
 
 std::string restore_command(const alert::EtcdAccess& access, std::string_view backup,
                             PlanForm form) {
-  if (backup.empty()) return restore_plan_command(access, "--at=latest", {}, form);
+  model::Arguments arguments;
+  if (!backup.empty()) arguments.emplace_back(std::string(backup));
   // The change log continues only the stored backups, which are named without a directory.
   const bool is_stored = backup.ends_with(".db") && backup.find_first_of("/\\") == backup.npos;
-  return restore_plan_command(access, shell_word(backup) + (is_stored ? " --at=latest" : ""), {},
-                              form);
+  if (backup.empty() || is_stored) arguments.push_back(model::flag("at", "latest"));
+  return restore_plan_command(access, std::move(arguments), {}, form);
 }
 
 backup::PointInTimeCommands point_in_time_commands(const alert::EtcdAccess& access, PlanForm form) {
-  return {.get = alert::own_command(access, "ctl get --at=TIME KEY"),
-          .revert = alert::own_command(access, "ctl revert --to=TIME PREFIX"),
-          .restore = restore_plan_command(access, "--at=TIME", "-TIME", form)};
+  return {
+      .get = alert::own_command(access, {model::Verb::kCtlGet, {model::flag("at", "TIME"), "KEY"}}),
+      .revert = alert::own_command(
+          access, {model::Verb::kCtlRevert, {model::flag("to", "TIME"), "PREFIX"}}),
+      .restore = restore_plan_command(access, {model::flag("at", "TIME")}, "-TIME", form)};
 }
 
 model::Advice step_after_loss(const alert::EtcdAccess& access, const NoticedLoss& loss,
@@ -170,7 +170,7 @@ model::Advice step_after_rollback(const alert::EtcdAccess& access,
                                 "the periods that are still stored.",
                                 kRestartClients),
             .host = alert::own_command_host(access),
-            .command = alert::own_command(access, "backup list"),
+            .command = alert::own_command(access, {model::Verb::kBackupList}),
             .touches = "nothing in the cluster"};
   }
   return {.text = fmt::format(
@@ -178,7 +178,7 @@ model::Advice step_after_rollback(const alert::EtcdAccess& access,
               "PREFIX` brings back missing keys, and this command plans the restore of all data.",
               kRestartClients, newer->last_revision),
           .host = alert::own_command_host(access),
-          .command = restore_plan_command(access, "--at=" + to_rfc3339(newer->until),
+          .command = restore_plan_command(access, {model::flag("at", to_rfc3339(newer->until))},
                                           fmt::format("-r{}", newer->last_revision)),
           .touches = "nothing in the cluster"};
 }

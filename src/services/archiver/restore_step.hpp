@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "alert/cause/facts.hpp"
+#include "alert/words/command/access.hpp"
 #include "backup/page.hpp"
 #include "backup/record.hpp"
 #include "model/advice.hpp"

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "alert/words/command/access.hpp"
 #include "alert/words/maintenance/steps.hpp"
 #include "base/clock.hpp"
 #include "base/log.hpp"

@@ -1,4 +1,6 @@
 // The choice among the recorded causes that explain a problem.
+#include "alert/cause/cause_of.hpp"
+
 #include <algorithm>
 #include <chrono>
 #include <cstdint>

@@ -3,8 +3,8 @@
 
 #include <fmt/format.h>
 
+#include "alert/cause/searches.hpp"
 #include "alert/engine/step_key.hpp"
-#include "alert/rules/measurements.hpp"
 #include "alert/rules/prefix_growth.hpp"
 #include "base/printable_text.hpp"
 #include "base/units.hpp"

@@ -3,9 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "alert/problem/cause_problem.hpp"
+#include "alert/cause/searches.hpp"
 #include "alert/rules/explains.hpp"
-#include "alert/rules/measurements.hpp"
 #include "alert/rules/rule.hpp"
 
 namespace etcdmon::alert {
@@ -66,6 +65,25 @@ Diagnosis find_cause_of_subject(const Measurements& cluster, const Rule& rule,
 
 }  // namespace
 
+Diagnosis make_cause(model::CauseKey key, std::string text, std::vector<std::string> evidence,
+                     model::Certainty certainty) {
+  std::ranges::sort(key.members);
+  Diagnosis cause{.kind = key.kind,
+                  .text = std::move(text),
+                  .certainty = certainty,
+                  .member = key.members.size() == 1 ? key.members.front() : std::string(),
+                  .members = std::move(key.members),
+                  .culprit = std::move(key.culprit)};
+  for (auto& each : evidence) cause.evidence.push_back({.text = std::move(each)});
+  return cause;
+}
+
+Diagnosis most_certain(std::vector<Diagnosis> causes) {
+  const auto best = std::ranges::max_element(
+      causes, {}, [](const Diagnosis& one) { return std::pair(one.is_known(), one.certainty); });
+  return best == causes.end() ? Diagnosis() : std::move(*best);
+}
+
 Diagnosis diagnose_requests(const Symptoms& symptoms) {
   const Measurements cluster(symptoms);
   if (auto stalled = find_stalled_disks(cluster); stalled.is_known()) return stalled;
@@ -80,10 +98,6 @@ Diagnosis diagnose_requests(const Symptoms& symptoms) {
     if (auto cause = find(cluster); cause.is_known()) return cause;
   }
   return {};
-}
-
-bool waits_for_leader(const Symptoms& symptoms, std::size_t member) {
-  return Measurements(symptoms).waits_for_leader(member);
 }
 
 Diagnosis diagnose(const Symptoms& symptoms) {

@@ -6,21 +6,11 @@
 #include <string_view>
 #include <vector>
 
+#include "alert/rules/measurements.hpp"
 #include "model/cluster_view.hpp"
 #include "model/diagnosis.hpp"
 
 namespace etcdmon::alert {
-
-/// What is known about a cluster at one moment. A diagnosis does not read the stored history.
-struct Symptoms {
-  const model::Observation& seen;
-  const model::Assessment& assessment;
-  const std::vector<model::MemberView>& members;  ///< same order as seen.members
-  const Circumstances* circumstances = nullptr;   ///< nullptr: none
-};
-inline Symptoms symptoms_of(const model::ClusterView& view) {
-  return {view.observation, view.assessment, view.members, view.circumstances.get()};
-}
 
 // A cause is named only if it was measured on the culprit. That etcd does not respond, or responds
 // slowly, says nothing about why, and what merely happens at the same time is an observation: see
@@ -28,10 +18,6 @@ inline Symptoms symptoms_of(const model::ClusterView& view) {
 
 /// Why requests are slow or hang. Unknown if they are not, or if the values do not explain it.
 model::Diagnosis diagnose_requests(const Symptoms& symptoms);
-
-/// A follower asks the leader before each linearizable read. So if the reads of all followers are
-/// about as slow as this one's, and its own work is fast, they say nothing about this member.
-bool waits_for_leader(const Symptoms& symptoms, std::size_t member);
 
 /// What etcd's own metrics state about one member: it receives a snapshot, its memory grows before
 /// each exit, or it is reaching a smaller quota than the others have.

@@ -7,7 +7,6 @@
 
 #include "alert/cause/testing/cause_cases.hpp"
 #include "alert/testing/concluded.hpp"
-#include "alert/words/headline/headline.hpp"
 #include "model/testing/states.hpp"
 #include "model/trends.hpp"
 

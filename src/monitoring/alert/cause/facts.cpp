@@ -6,8 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "alert/cause/address.hpp"
 #include "alert/rules/rule.hpp"
-#include "alert/words/advice/command.hpp"
 #include "base/connection_fix.hpp"
 #include "base/printable_text.hpp"
 #include "model/equal_hashes.hpp"
@@ -206,10 +206,10 @@ AdviceFacts advice_facts(const model::Observation& seen, const model::Assessment
   for (const auto& verdict : assessment.verdicts) {
     if (verdict.check == model::Check::kDataRolledBack &&
         verdict.severity == model::Severity::kCritical)
-      facts.recovery = model::Advice{};
+      facts.loss.recovery = model::Advice{};
     if (!verdict.is_data_at_risk) continue;
-    facts.loss_rule = rule_of(verdict);
-    facts.loss_id = model::loss_id(verdict);
+    facts.loss.rule = rule_of(verdict);
+    facts.loss.id = model::loss_id(verdict);
   }
   facts.cut_links = assessment.partition.cut_links;
   return facts;

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <algorithm>
-#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -21,29 +20,6 @@
 
 namespace etcdmon::alert {
 
-struct Invocations;
-
-/// How the monitor's own configuration reaches a cluster, for the commands in next steps. It has no
-/// password.
-struct EtcdAccess {
-  std::string ca_file{};  ///< absolute paths; empty: none
-  std::string cert_file{};
-  std::string key_file{};
-  bool insecure_skip_verify = false;
-  std::string user{};
-  std::string root_user{};                 ///< for requests that need the root role
-  std::string monitor_host{};              ///< the machine that has these files
-  std::string data_dir = "/var/lib/etcd";  ///< of the members
-  std::string metrics_url{};  ///< pattern of /metrics besides the client URL; empty: none
-  std::string cluster{};
-  /// "kubectl exec -it POD -- ": the monitor runs in a container that has no other program.
-  std::string enter{};
-  bool has_distribution = false;  ///< the settings say how etcd is run
-  /// The monitor's settings have a login that is meant to have the root role, or need no login.
-  bool has_root_login = true;
-  std::shared_ptr<const Invocations> invocations{};  ///< null: there is no running monitor
-};
-
 struct AdvisedMember {
   MemberId id;
   std::string name;  ///< printable; its id if it has no name
@@ -61,7 +37,7 @@ struct AdvisedMember {
   bool is_undecided = false;       ///< only the monitor is known to have lost it
   bool advertises_url = true;      ///< false: `url` is a published port, or the host of a peer URL
   bool has_other_data = false;     ///< its hash or its revision differs
-  bool waits_for_leader = false;   ///< see alert::waits_for_leader()
+  bool waits_for_leader = false;   ///< see Measurements::waits_for_leader()
   /// Why it keeps dropping out, if it does; without the evidence.
   model::Diagnosis flaps_because{};
   bool may_be_lost = false;  ///< its host has not answered for an hour: it may never come back
@@ -85,6 +61,17 @@ struct Filling {
   bool are_keys_small = false;
 
   bool operator==(const Filling&) const = default;
+};
+
+struct LossFacts {
+  /// The rule that reports the loss while data is at risk (see Verdict); otherwise empty.
+  std::string_view rule{};
+  std::string id{};
+  bool is_suspected = false;  ///< as RuleInput::is_loss_suspected
+  /// How to get the data back, if the cluster has lost it. No text: the backups are unknown.
+  std::optional<model::Advice> recovery{};
+
+  bool operator==(const LossFacts&) const = default;
 };
 
 struct AdviceFacts {
@@ -112,12 +99,7 @@ struct AdviceFacts {
   std::vector<AdvisedMember> clusters{};
   Filling filling{};
   SpacePlan space{};
-  /// How to get the data back, if the cluster has lost it. No text: the backups are unknown.
-  std::optional<model::Advice> recovery{};
-  /// The rule that reports the loss while data is at risk (see Verdict); otherwise empty.
-  std::string_view loss_rule{};
-  std::string loss_id{};           ///< of that loss
-  bool is_loss_suspected = false;  ///< as in RuleInput
+  LossFacts loss{};
   /// Why requests are slow or hang, without its evidence, which changes all the time.
   model::Diagnosis cause{};
   std::vector<model::Diagnosis> stated{};  ///< see stated_causes()
@@ -136,7 +118,7 @@ struct AdviceFacts {
     return found == members.end() ? nullptr : &*found;
   }
   /// No step may start, wipe or replace a member before its data is copied.
-  bool protects_data() const { return !loss_rule.empty() || is_loss_suspected; }
+  bool protects_data() const { return !loss.rule.empty() || loss.is_suspected; }
   /// The leader, or else any member that runs; nullptr: none does.
   const AdvisedMember* leader_or_running() const {
     const auto* const leader = find_member(&AdvisedMember::leader, true);

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "alert/rules/measurements.hpp"
+#include "alert/cause/searches.hpp"
 #include "base/units.hpp"
 #include "model/texts.hpp"
 

@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "alert/rules/measurements.hpp"
+#include "alert/cause/searches.hpp"
 #include "alert/rules/readings.hpp"
 #include "base/units.hpp"
 #include "model/texts.hpp"

@@ -8,8 +8,8 @@
 
 #include <fmt/format.h>
 
+#include "alert/cause/searches.hpp"
 #include "alert/rules/explains.hpp"
-#include "alert/rules/measurements.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::alert {

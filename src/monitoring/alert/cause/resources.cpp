@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "alert/rules/measurements.hpp"
+#include "alert/cause/searches.hpp"
 #include "base/units.hpp"
 #include "model/texts.hpp"
 
@@ -35,13 +35,8 @@ constexpr double kClearDelay = 0.2;
 
 // Seconds. Longer than an election timeout, and than most clients wait.
 constexpr double kPausedSync = 2;
-constexpr auto kStalledSync = 5s;
 // Seconds. The default election timeout: a member whose syncs take longer drops out.
 constexpr double kBlockingSync = 1;
-// A stall is measured from the first page after its beginning to the last one.
-constexpr auto kNoticedSync = 30s;
-// Longer than an election timeout, after which a member without its peers knows no leader.
-constexpr auto kStalledWithoutMessages = 15s;
 
 // A single slow sync is no slow disk.
 std::optional<double> sync_time(const Measurements& cluster, std::size_t i) {
@@ -62,40 +57,6 @@ bool has_effect(const Measurements& cluster) {
       return true;
   }
   return slowest_disk(cluster).has_value();
-}
-
-// A member may also receive messages that it cannot answer because its links are congested, or
-// recover one direction at a time.
-bool may_wait_for_links(const Measurements& cluster, std::size_t i) {
-  constexpr double kCongested = 0.3;  // seconds of a round trip
-  if (cluster.fastest_link(i) >= kCongested) return true;
-  const auto& assessment = cluster.assessment();
-  const auto cut =
-      std::ranges::find(assessment.verdicts, model::Check::kPartition, &model::Verdict::check);
-  const auto id = cluster.judged(i).id;
-  return cut != assessment.verdicts.end() &&
-         cluster.now() - cut->since > cluster.recent(i).since_last_sync.lasted + kNoticedSync &&
-         std::ranges::any_of(assessment.partition.cut_links, [id](const auto& link) {
-           return link.first == id || link.second == id;
-         });
-}
-
-// Raft answers each message of its leader, unless it waits for the disk. Empty: it does not wait.
-std::string sign_of_waiting(const Measurements& cluster, std::size_t i) {
-  const auto& since = cluster.recent(i).since_last_sync;
-  const auto& page = cluster.facts(i).metrics;
-  if (since.lasted < kStalledSync || !page || page->has_leader != true ||
-      page->snapshot_apply_inflight == true || cluster.judged(i).receives_snapshot ||
-      may_wait_for_links(cluster, i))
-    return {};
-  if (since.sent_bytes > 0 && since.sent_bytes < since.received_bytes)
-    return "Its connections work and it receives raft messages, but it does not respond to them";
-  const bool is_alone = cluster.assessment().quorum.voters == 1;
-  if (since.received_bytes == 0 &&
-      since.proposals_pending_for >= (is_alone ? kStalledSync : kStalledWithoutMessages))
-    return fmt::format("Writes have been pending there for {}",
-                       human_duration(since.proposals_pending_for));
-  return {};
 }
 
 Diagnosis find_defragmentation(const Measurements& cluster) {
@@ -260,15 +221,17 @@ Diagnosis find_stalled_disks(const Measurements& cluster) {
   std::vector<std::string> names;
   std::vector<std::string> evidence;
   for (std::size_t i = 0; i < cluster.size(); ++i) {
-    const auto& scrape = cluster.facts(i).scrape;
-    auto sign = sign_of_waiting(cluster, i);
-    // A process that is stopped, or has no CPU, does not sync either.
-    if (!scrape || !scrape->ok() || scrape->rtt() >= 1s || sign.empty()) continue;
+    const auto wait = cluster.disk_wait(i);
+    if (wait == DiskWait::kNone) continue;
+    const auto& since = cluster.recent(i).since_last_sync;
     names.push_back(cluster.name(i));
     evidence.push_back(fmt::format("{} serves its metrics, but has not completed an fsync for {}",
-                                   names.back(),
-                                   human_duration(cluster.recent(i).since_last_sync.lasted)));
-    evidence.push_back(std::move(sign));
+                                   names.back(), human_duration(since.lasted)));
+    evidence.push_back(wait == DiskWait::kPendingWrites
+                           ? "Writes have been pending there for " +
+                                 human_duration(since.proposals_pending_for)
+                           : "Its connections work and it receives raft messages, but it does not "
+                             "respond to them");
   }
   if (names.empty()) return {};
   auto cause =

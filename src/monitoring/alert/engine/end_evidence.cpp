@@ -4,8 +4,8 @@
 #include <chrono>
 #include <vector>
 
-#include "alert/problem/problem.hpp"
 #include "alert/rules/explains.hpp"
+#include "alert/rules/impact.hpp"
 #include "alert/rules/rule.hpp"
 #include "model/diagnosis.hpp"
 #include "model/slow_answer.hpp"

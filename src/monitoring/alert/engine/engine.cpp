@@ -7,8 +7,8 @@
 #include "alert/engine/end_evidence.hpp"
 #include "alert/rules/dead_rule.hpp"
 #include "alert/rules/ended.hpp"
-#include "alert/words/data_loss.hpp"
-#include "alert/words/headline/headline.hpp"
+#include "alert/rules/impact.hpp"
+#include "alert/rules/loss_rules.hpp"
 
 namespace etcdmon::alert {
 
@@ -145,9 +145,8 @@ bool note_member_state(AlertRecord& record, model::State found, Now now) {
 
 }  // namespace
 
-Engine::Engine(std::string cluster, const std::vector<ActiveRule>& rules, EtcdAccess access,
-               promql::Labels labels)
-    : cluster_(std::move(cluster)), labels_(std::move(labels)), advice_(std::move(access)) {
+Engine::Engine(std::string cluster, const std::vector<ActiveRule>& rules, promql::Labels labels)
+    : cluster_(std::move(cluster)), labels_(std::move(labels)) {
   set_rules(rules);
 }
 
@@ -251,7 +250,6 @@ std::vector<AlertEvent> Engine::step(Now now, const RuleInput& seen) {
   if (std::exchange(indexed_, false) || news.evaluated || now.steady >= due_.users)
     evaluate_user_rules(now, input, events);
   last_step_ = now.steady;
-  renew_advice(input, events);
   return events;
 }
 

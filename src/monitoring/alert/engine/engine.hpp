@@ -12,12 +12,9 @@
 #include "alert/engine/engine_state.hpp"
 #include "alert/engine/user_rules.hpp"
 #include "alert/rules/rule.hpp"
-#include "alert/words/advice/alert_advice.hpp"
 #include "model/alert.hpp"
 
 namespace etcdmon::alert {
-
-class RuleDiagnoses;  // alert/cause/diagnosis.hpp
 
 /// The status of a rule, for lists of rules.
 struct RuleStatus {
@@ -39,9 +36,6 @@ struct RuleStatus {
 /// found. Each severity has its own wait, so a warning can become critical by time alone. All times
 /// use the steady clock, so a changed wall clock has no effect.
 ///
-/// If a problem ends and the next fault begins before the alert has resolved, the alert fires anew
-/// from the start of that fault.
-///
 /// Threads: the loop only.
 // lint: allow(members): two of them are buffers
 class Engine {
@@ -50,9 +44,9 @@ class Engine {
   /// soon. Routing and saving them takes a few milliseconds.
   static constexpr std::size_t kEventsPerStep = 64;
 
-  /// `access`: for the commands in next steps. `labels`: those of the cluster.
+  /// `labels`: those of the cluster.
   explicit Engine(std::string cluster, const std::vector<ActiveRule>& rules = default_rules(),
-                  EtcdAccess access = {}, promql::Labels labels = {});
+                  promql::Labels labels = {});
 
   /// Evaluates all rules. Events are in the order of the rules, the built-in ones first.
   std::vector<model::AlertEvent> step(Now now, const RuleInput& seen);
@@ -76,11 +70,15 @@ class Engine {
   /// Resolves all alerts and drops the rules, because the cluster is no longer watched.
   std::vector<model::AlertEvent> end_all(Now now);
 
-  /// For next steps, from the next step on.
-  void set_filling(const Filling& filling) { advice_.set_filling(filling); }
-
-  const AlertAdvice& advice() const { return advice_; }
-  const EtcdAccess& access() const { return advice_.access(); }
+  /// For the later stages, which add causes and next steps. `add(rule, record)` is called for each
+  /// alert of a built-in rule, and returns whether it has changed the alert.
+  void complete_alerts(const auto& add) {
+    for (const auto& slot : std::span(slots_).first(built_in_)) {
+      for (auto* const record : slot.records) {
+        if (add(*slot.active.rule, *record)) touch(*record);
+      }
+    }
+  }
 
   const EngineState& state() const { return state_; }
   /// Until `grace_until`, alerts that are not found neither resolve nor disappear: after a
@@ -142,14 +140,11 @@ class Engine {
   bool yields(const Slot& slot, const model::Alert& alert) const;
   void find_blind_rules(const RuleInput& seen);
   bool is_unread(const model::Alert& alert, const RuleInput& input) const;
-  bool may_continue(AlertRecord& record, const Slot& slot, const RuleInput& input);
+  static bool may_continue(AlertRecord& record, const Slot& slot, const RuleInput& input);
   bool has_pending_cause(const model::Alert& alert) const;
   void resolve(AlertRecord& record, std::string summary, Now now, Events& events);
   void resolve_missing(Slot& slot, Now now, const RuleInput& input, Events& events);
   void resolve_unknown_rules(Now now, Events& events);
-  void renew_problem(AlertRecord& record, RuleDiagnoses& diagnoses, bool has_news,
-                     const RuleInput& input, Events& events);
-  void renew_advice(const RuleInput& input, Events& events);
   void index();
   void touch(AlertRecord& record);
   void reorder();
@@ -164,7 +159,6 @@ class Engine {
   bool has_unknown_rules_ = false;  ///< state_ may contain alerts of rules that no longer exist
   BlindRules blind_;
   Published published_;
-  AlertAdvice advice_;
   DueTimes due_;
   bool indexed_ = false;  ///< in this step
   SteadyTime last_step_{};

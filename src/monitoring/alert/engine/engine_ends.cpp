@@ -3,10 +3,10 @@
 
 #include "alert/engine/end_evidence.hpp"
 #include "alert/engine/engine.hpp"
-#include "alert/problem/incident/join_reason.hpp"
 #include "alert/rules/about_monitor.hpp"
 #include "alert/rules/ended.hpp"
-#include "alert/words/headline/headline.hpp"
+#include "alert/rules/explains.hpp"
+#include "alert/rules/impact.hpp"
 
 namespace etcdmon::alert {
 
@@ -129,16 +129,7 @@ bool Engine::may_continue(AlertRecord& record, const Slot& slot, const RuleInput
     alert.evidence = obstacle == Obstacle::kUnobserved ? Evidence::kAssumed : Evidence::kHidden;
   // An end that was seen before still counts.
   if (alert.evidence == Evidence::kAssumed) record.last_true = input.seen.at.steady;
-  if (alert.evidence == Evidence::kHidden) {
-    auto text =
-        has_obstacle ? hidden_text(alert, obstacle) : ending_text(alert.rule, alert.subject);
-    if (alert.summary != text) {
-      alert.summary = std::move(text);
-      alert.summary_after_outage.clear();
-      alert.detail.clear();
-      touch(record);
-    }
-  }
+  record.obstacle = obstacle;
   return has_obstacle;
 }
 

@@ -3,13 +3,9 @@
 #include <gtest/gtest.h>
 
 #include "alert/engine/engine.hpp"
-#include "alert/problem/incident/incident_book.hpp"
-#include "alert/routing/incident_list.hpp"
 #include "alert/testing/concluded.hpp"
 #include "alert/testing/followed_incidents.hpp"
 #include "alert/testing/scene.hpp"
-#include "alert/words/headline/headline.hpp"
-#include "alert/words/headline/incident_summary.hpp"
 #include "model/testing/states.hpp"
 
 namespace etcdmon::alert {
@@ -38,7 +34,7 @@ struct Watched {
 
   const Rule* rule;
   Scene scene = Scene::of(3);
-  Engine engine{"prod", {{rule, rule->tuning}}};
+  WordedEngine engine{"prod", {{rule, rule->tuning}}};
   FollowedIncidents book;
   IncidentList incidents;
   std::optional<model::Alert> resolved;
@@ -139,7 +135,7 @@ TEST(EndOfALostMember, SaysThatItWasDownOnlyIfThatWasProven) {
 
 TEST(EndOfSlowWatchers, DoesNotWaitForOtherAlertsAboutSlowness) {
   auto scene = Scene::of(1);
-  Engine engine("prod");
+  WordedEngine engine("prod");
   const auto alerts_after_3min = [&] {
     for (auto left = 180s; left > 0s; left -= 5s) {
       scene.advance(5s);

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "alert/engine/end_evidence.hpp"
 #include "alert/engine/step_key.hpp"
 #include "alert/rules/rule.hpp"
 #include "model/alert.hpp"
@@ -37,10 +38,11 @@ struct AlertRecord {
   std::optional<Now> paused_until{};  ///< unless the problem that has returned was identified
   /// When the monitor stopped, unless the problem was seen after its restart.
   std::optional<WallTime> unobserved_since{};
-  StepKey step_key{};         ///< of the next step of `alert`
-  bool remembered = false;    ///< restored after a restart and not found since
-  bool has_own_next = false;  ///< the last Finding had a next step
-  model::AlertPtr shown;      ///< `alert` as it was last published; null: it has changed since
+  StepKey step_key{};                   ///< of the next step of `alert`
+  bool remembered = false;              ///< restored after a restart and not found since
+  bool has_own_next = false;            ///< the last Finding had a next step
+  Obstacle obstacle = Obstacle::kNone;  ///< while the problem of `alert` is hidden
+  model::AlertPtr shown;  ///< `alert` as it was last published; null: it has changed since
 };
 using EngineState = std::map<std::string, AlertRecord>;  ///< by alert id
 using IncidentIds = std::map<std::string, std::string>;  ///< by alert id

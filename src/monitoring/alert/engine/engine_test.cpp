@@ -33,19 +33,19 @@ ActiveRule fsync_rule() {
 
 TEST(Engine, AlertsHaveAnInstanceAndTheLabelsOfTheirCluster) {
   auto scene = Scene::of(3);
-  Engine engine("prod", default_rules(), {}, {{"team", "shop"}});
+  WordedEngine engine("prod", default_rules(), {}, {{"team", "shop"}});
   scene.verdict(model::Check::kMemberUnreachable, Severity::kWarning);
   const auto labels = *engine.step(scene.now, scene.input()).at(0).alert.labels;
   EXPECT_EQ(labels.at("instance"), "prod/infra1");
   EXPECT_EQ(labels.at("team"), "shop");
-  Engine reloaded("prod", default_rules(), {}, {{"team", "search"}});
+  WordedEngine reloaded("prod", default_rules(), {}, {{"team", "search"}});
   reloaded.restore(engine.state());
   EXPECT_EQ(reloaded.active()->at(0)->labels->at("team"), "search");
 }
 
 TEST(Engine, PendingThenFiringThenResolved) {
   auto scene = Scene::of(3);
-  Engine engine("prod");
+  WordedEngine engine("prod");
   scene.verdict(model::Check::kMemberUnreachable, Severity::kWarning);
   EXPECT_THAT(event_names(engine.step(scene.now, scene.input())),
               testing::ElementsAre("pending MemberUnreachable infra1"));
@@ -65,7 +65,7 @@ TEST(Engine, PendingThenFiringThenResolved) {
 
 TEST(Engine, AFindingWithTooLittleEvidenceStaysPending) {
   auto scene = Scene::of(3);
-  Engine engine("prod");
+  WordedEngine engine("prod");
   const auto step_with = [&](bool stays_pending) {
     scene.reported["BackupFailing"] = {{.summary = "It failed.", .stays_pending = stays_pending}};
     scene.advance(1h);
@@ -80,7 +80,7 @@ TEST(Engine, AFindingWithTooLittleEvidenceStaysPending) {
 
 TEST(Engine, SaysWhenItWillHaveSomethingToTell) {
   auto scene = Scene::of(3);
-  Engine engine("prod");
+  WordedEngine engine("prod");
   (void)engine.step(scene.now, scene.input());
   EXPECT_FALSE(engine.next_due());
   const auto began = scene.now.steady;
@@ -99,7 +99,7 @@ TEST(Engine, SaysWhenItWillHaveSomethingToTell) {
 TEST(Engine, AlertsThatStayAsTheyAreAreSharedByAllViews) {
   auto scene = Scene::of(2);
   scene.set(model::Metric::kWalFsyncP99, 0.6).set(model::Metric::kWalFsyncP99, 0.7, 1);
-  Engine engine("prod", {fsync_rule()});
+  WordedEngine engine("prod", {fsync_rule()});
   (void)engine.step(scene.now, scene.input());
   const auto before = *engine.active();
   scene.advance(1s);
@@ -112,14 +112,14 @@ TEST(Engine, AlertsThatStayAsTheyAreAreSharedByAllViews) {
 
 TEST(Engine, AfterARestartWhatIsNotFoundYetIsNotTakenForOver) {
   auto scene = Scene::of(3);
-  Engine before("prod");
+  WordedEngine before("prod");
   scene.verdict(model::Check::kAlarmNospace, Severity::kCritical);
   scene.verdict(model::Check::kMemberUnreachable, Severity::kWarning);
   (void)before.step(scene.now, scene.input());
   scene.advance(30s);
   (void)before.step(scene.now, scene.input());
   scene.advance(1h);
-  Engine after("prod");
+  WordedEngine after("prod");
   after.restore(before.state(), scene.now.steady + 90s);
   const auto verdicts = std::exchange(scene.assessment.verdicts, {});
   auto& contact = scene.assessment.members[0].state.contact;
@@ -146,7 +146,7 @@ TEST(Engine, AfterARestartWhatIsNotFoundYetIsNotTakenForOver) {
 
 TEST(Engine, AdvisesTheNextStepUntilTheAlertResolves) {
   auto scene = Scene::of(3);
-  Engine engine("prod");
+  WordedEngine engine("prod");
   EXPECT_FALSE(scene.view(engine).conclusion.lead);
   model::set_reach(scene.assessment.members[2], model::Reach::kUnreachable);
   scene.verdict(model::Check::kMemberUnreachable, Severity::kWarning, "infra3", MemberId{3});
@@ -179,7 +179,7 @@ TEST(Engine, AdvisesTheNextStepUntilTheAlertResolves) {
 // Reminders and escalations send it without an event.
 TEST(Engine, TheNextStepHasTheCurrentRevision) {
   auto scene = Scene::of(3);
-  Engine engine("prod");
+  WordedEngine engine("prod");
   scene.verdict(model::Check::kAlarmNospace, Severity::kCritical);
   for (const int revision : {480'000, 490'000}) {
     for (auto& member : scene.seen.members) member.status->revision = revision;
@@ -193,7 +193,7 @@ TEST(Engine, TheNextStepHasTheCurrentRevision) {
 // A dead host first keeps its connections, so it seems to hang.
 TEST(Engine, AMemberThatIsDownFiresAMinuteAfterItsLastSignOfLife) {
   auto scene = Scene::of(3);
-  Engine engine("prod");
+  WordedEngine engine("prod");
   const auto silent_since = scene.now.steady;
   scene.advance(4s);
   scene.verdict(model::Check::kMemberHung, Severity::kWarning);
@@ -212,7 +212,7 @@ TEST(Engine, AMemberThatIsDownFiresAMinuteAfterItsLastSignOfLife) {
 
 TEST(Engine, AFindingThatEndsBeforeItsWaitRaisesNoAlert) {
   auto scene = Scene::of(3);
-  Engine engine("prod");
+  WordedEngine engine("prod");
   scene.verdict(model::Check::kMemberUnreachable, Severity::kWarning);
   (void)engine.step(scene.now, scene.input());
   scene.assessment.verdicts.clear();
@@ -223,7 +223,7 @@ TEST(Engine, AFindingThatEndsBeforeItsWaitRaisesNoAlert) {
 
 TEST(Engine, HigherSeverityIsReportedLowerIsNot) {
   auto scene = Scene::of(3);
-  Engine engine("prod");
+  WordedEngine engine("prod");
   scene.verdict(model::Check::kAlarmNospace, Severity::kWarning);
   EXPECT_THAT(event_names(engine.step(scene.now, scene.input())),
               testing::ElementsAre("firing AlarmNospace infra1"));
@@ -238,7 +238,7 @@ TEST(Engine, HigherSeverityIsReportedLowerIsNot) {
 
 TEST(Engine, ASteppedWallClockChangesNothing) {
   auto scene = Scene::of(3);
-  Engine engine("prod");
+  WordedEngine engine("prod");
   scene.verdict(model::Check::kMemberUnreachable, Severity::kWarning);
   (void)engine.step(scene.now, scene.input());
   scene.now.wall += 24h;
@@ -248,12 +248,12 @@ TEST(Engine, ASteppedWallClockChangesNothing) {
 
 TEST(Engine, StateIsTakenOverByAnotherEngine) {
   auto scene = Scene::of(3);
-  Engine before("prod");
+  WordedEngine before("prod");
   scene.verdict(model::Check::kMemberUnreachable, Severity::kWarning);
   (void)before.step(scene.now, scene.input());
   scene.advance(30s);
   (void)before.step(scene.now, scene.input());
-  Engine after("prod");
+  WordedEngine after("prod");
   after.restore(before.state());
   EXPECT_THAT(event_names(after.step(scene.now, scene.input())), testing::IsEmpty());
   scene.advance(30s);
@@ -266,7 +266,7 @@ TEST(Engine, AStalledCompactionContinuesAfterARestart) {
   const std::vector<ActiveRule> rules{
       {find_rule("CompactionStalled"), find_rule("CompactionStalled")->tuning}};
   auto scene = Scene::of(1);
-  Engine before("prod", rules);
+  WordedEngine before("prod", rules);
   scene.set(Metric::kCompactRevision, 1'000).set(Metric::kRevision, 2'000);
   (void)before.step(scene.now, scene.input());
   scene.advance(3h);
@@ -276,7 +276,7 @@ TEST(Engine, AStalledCompactionContinuesAfterARestart) {
   EXPECT_THAT(event_names(before.step(scene.now, scene.input())),
               testing::ElementsAre("firing CompactionStalled "));
   for (const bool compacted : {false, true}) {
-    Engine after("prod", rules);
+    WordedEngine after("prod", rules);
     after.restore(before.state());
     scene.advance(1min);
     if (compacted) scene.set(Metric::kCompactRevision, 299'000);
@@ -290,10 +290,10 @@ TEST(Engine, AStalledCompactionContinuesAfterARestart) {
 TEST(Engine, PatienceAfterARestartIsOnlyForWhatWasNotFoundYet) {
   auto scene = Scene::of(3);
   scene.verdict(model::Check::kAlarmNospace, Severity::kCritical);
-  Engine before("prod");
+  WordedEngine before("prod");
   EXPECT_THAT(event_names(before.step(scene.now, scene.input())),
               testing::Contains("firing AlarmNospace infra1"));
-  Engine after("prod");
+  WordedEngine after("prod");
   after.restore(before.state(), scene.now.steady + 90s);
   scene.advance(1s);
   EXPECT_TRUE(after.step(scene.now, scene.input()).empty());
@@ -307,7 +307,7 @@ TEST(Engine, PatienceAfterARestartIsOnlyForWhatWasNotFoundYet) {
 TEST(Engine, EachSeverityHasItsOwnPatience) {
   auto scene = Scene::of(1);
   scene.set(model::Metric::kWalFsyncP99, 2.0);
-  Engine engine("prod", {fsync_rule()});
+  WordedEngine engine("prod", {fsync_rule()});
   (void)engine.step(scene.now, scene.input());
   scene.advance(300s);
   EXPECT_THAT(event_names(engine.step(scene.now, scene.input())),
@@ -332,7 +332,7 @@ TEST(Engine, AWarningBecomesCriticalByTimeAlone) {
   auto scene = Scene::of(3);
   scene.assessment.quorum.available = 2;
   scene.assessment.quorum.failures_tolerated = 0;
-  Engine engine("prod");
+  WordedEngine engine("prod");
   const auto pending = engine.step(scene.now, scene.input());
   ASSERT_EQ(pending.size(), 1U);
   EXPECT_EQ(pending[0].alert.severity, Severity::kWarning) << "what it will fire as first";
@@ -348,7 +348,7 @@ TEST(Engine, AWarningBecomesCriticalByTimeAlone) {
 
 TEST(Engine, AClusterWithoutASpareIsReportedOnce) {
   auto scene = Scene::of(1);
-  Engine engine("prod", {{find_rule("QuorumAtRisk"), find_rule("QuorumAtRisk")->tuning}});
+  WordedEngine engine("prod", {{find_rule("QuorumAtRisk"), find_rule("QuorumAtRisk")->tuning}});
   (void)engine.step(scene.now, scene.input());
   scene.advance(5min);
   EXPECT_THAT(event_names(engine.step(scene.now, scene.input())),
@@ -362,7 +362,7 @@ TEST(Engine, AClusterWithoutASpareIsReportedOnce) {
 TEST(Engine, ABusyMemberBringsNothingNewAndEndsNothing) {
   using model::Metric;
   auto scene = Scene::of(2);
-  Engine engine("prod", {{find_rule("ApplyLag"), find_rule("ApplyLag")->tuning}});
+  WordedEngine engine("prod", {{find_rule("ApplyLag"), find_rule("ApplyLag")->tuning}});
   scene.set(Metric::kApplyLag, 2000);
   (void)engine.step(scene.now, scene.input());
   scene.advance(1min);
@@ -388,7 +388,7 @@ TEST(Engine, ABusyMemberBringsNothingNewAndEndsNothing) {
 // A read succeeds some seconds before the second member is known to answer.
 TEST(Engine, NothingFiresAtTheMomentWhenAQuorumReturns) {
   auto scene = Scene::of(3);
-  Engine engine("prod", default_rules());
+  WordedEngine engine("prod", default_rules());
   scene.verdict(model::Check::kQuorumLost, Severity::kCritical, "", MemberId{});
   scene.assessment.quorum.available = 1;
   scene.assessment.quorum.has_quorum = false;
@@ -414,7 +414,7 @@ TEST(Engine, AFullDatabaseIsOneCriticalAlert) {
       scene.set(Metric::kDbSize, share * kGiB, i).set(Metric::kDbQuota, kGiB, i);
     scene.set(Metric::kDbSizeIn4h, 2 * share * kGiB);
   };
-  Engine engine("prod", default_rules());
+  WordedEngine engine("prod", default_rules());
   std::vector<std::string> fired;
   const auto run = [&](std::chrono::minutes time) {
     for (auto left = Duration(time); left > 0s; left -= 10s) {
@@ -446,7 +446,7 @@ TEST(Engine, AnAlertEndsBesideACauseThatYields) {
   constexpr double kGiB = 1U << 30U;
   scene.set(model::Metric::kDbSize, 0.83 * kGiB).set(model::Metric::kDbQuota, kGiB);
   scene.set(model::Metric::kDbSizeIn4h, 2 * kGiB);
-  Engine engine("prod", default_rules());
+  WordedEngine engine("prod", default_rules());
   (void)engine.step(scene.now, scene.input());
   scene.advance(11min);
   (void)engine.step(scene.now, scene.input());
@@ -459,7 +459,7 @@ TEST(Engine, AnAlertEndsBesideACauseThatYields) {
 // Each of these alerts looks for a pending cause among the others, which must still exist.
 TEST(Engine, AlertsThatExplainEachOtherEndInOneStep) {
   auto scene = Scene::of(3);
-  Engine engine("prod");
+  WordedEngine engine("prod");
   const auto step_with = [&](double forecast) {
     for (std::size_t member = 0; member < 3; ++member) {
       scene.set(model::Metric::kDbSize, 0.5e9, member).set(model::Metric::kDbQuota, 1e9, member);
@@ -477,7 +477,7 @@ TEST(Engine, AlertsThatExplainEachOtherEndInOneStep) {
 TEST(Engine, ARestartedMemberResolvesNothing) {
   using model::Metric;
   auto scene = Scene::of(3);
-  Engine engine("prod", {{find_rule("FdHigh"), find_rule("FdHigh")->tuning}});
+  WordedEngine engine("prod", {{find_rule("FdHigh"), find_rule("FdHigh")->tuning}});
   const auto use = [&scene](double fds, std::size_t member) {
     scene.set(Metric::kMaxFds, 100, member).set(Metric::kOpenFds, fds, member);
   };
@@ -505,7 +505,7 @@ TEST(Engine, NothingIsReportedTwice) {
   auto scene = Scene::of(3);
   scene.stop(0);
   scene.verdict(model::Check::kMemberUnreachable, Severity::kWarning);
-  Engine engine("prod");
+  WordedEngine engine("prod");
   (void)engine.step(scene.now, scene.input());
   scene.advance(25min);
   EXPECT_THAT(event_names(engine.step(scene.now, scene.input())),
@@ -527,9 +527,9 @@ TEST(Engine, SaysHowEachRuleStands) {
   auto scene = Scene::of(2);
   scene.set(model::Metric::kWalFsyncP99, 0.2).set(model::Metric::kWalFsyncP99, 0.3, 1);
   const auto& quorum = *find_rule("etcdInsufficientMembers");
-  Engine engine("prod", {fsync_rule(),
-                         {find_rule("BackupAge"), find_rule("BackupAge")->tuning},
-                         {&quorum, quorum.tuning}});
+  WordedEngine engine("prod", {fsync_rule(),
+                               {find_rule("BackupAge"), find_rule("BackupAge")->tuning},
+                               {&quorum, quorum.tuning}});
   (void)engine.step(scene.now, scene.input());
   const auto status = engine.status();
   ASSERT_EQ(status.size(), 3U);

@@ -26,7 +26,8 @@ TEST(AnAlertThatYields, WaitsOnlyForOneThatIsAboutToFire) {
       active.tuning.wait.fill(wait);
       return active;
     };
-    Engine engine("prod", {with_wait("QuorumLost", tested.wait), with_wait("AvailableNodes", 3s)});
+    WordedEngine engine("prod",
+                        {with_wait("QuorumLost", tested.wait), with_wait("AvailableNodes", 3s)});
     auto scene = Scene::of(3);
     scene.assessment.quorum.available = 1;
     scene.verdict(model::Check::kQuorumLost, model::Severity::kCritical, "", {});

@@ -47,13 +47,13 @@ TEST(LookBack, AnAlertContinuesUntilItsTimeIsCoveredAgain) {
   const std::vector<ActiveRule> rules{
       {find_rule("etcdHighFsyncDurations"), find_rule("etcdHighFsyncDurations")->tuning}};
   auto scene = Scene::of(1);
-  Engine before("prod", rules);
+  WordedEngine before("prod", rules);
   scene.set(Metric::kWalFsyncP99, 0.7);
   (void)before.step(scene.now, scene.input());
   scene.advance(10min);
   EXPECT_THAT(names_of(before.step(scene.now, scene.input())),
               ElementsAre("firing etcdHighFsyncDurations"));
-  Engine after("prod", rules);
+  WordedEngine after("prod", rules);
   after.restore(before.state(), scene.now.steady + 90s);
   scene.set(Metric::kWalFsyncP99, 0.005);
   scene.advance(299s);
@@ -72,7 +72,7 @@ TEST(BlindRules, AreNotFoundWhileMembersDoNotAnswer) {
   for (auto& member : scene.seen.members) member.scrape.emplace();
   for (auto& member : scene.members) member.scrapes = 3;
   for (auto& member : scene.assessment.members) member.lag = 0;
-  Engine engine("prod", rules);
+  WordedEngine engine("prod", rules);
   const auto steps = [&] {
     std::vector<std::string> names;
     for (int i = 0; i < 3; ++i) {

@@ -3,7 +3,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "alert/problem/record/problem_record.hpp"
 #include "alert/rules/rule_settings.hpp"
 #include "alert/rules/user/rule_file.hpp"
 #include "alert/testing/scene.hpp"
@@ -71,7 +70,7 @@ class OwnRules : public testing::Test {
   std::vector<series::SeriesId> size_;
   LiveSource source_;
   std::vector<ActiveRule> rules_;
-  Engine engine_{"prod", {}};
+  WordedEngine engine_{"prod", {}};
   std::vector<AlertEvent> events_;
 };
 
@@ -173,7 +172,7 @@ TEST_F(OwnRules, KeepTheSubjectUntilTheMemberIsKnownAgain) {
   name_second(true);
   use({{.alert = "Gone", .expr = "size == 0"}});
   EXPECT_THAT(page(1, 0), ElementsAre("firing Gone infra2"));
-  Engine after("prod", rules_);
+  WordedEngine after("prod", rules_);
   after.restore(engine_.state());
   std::swap(engine_, after);
   name_second(false);
@@ -258,7 +257,7 @@ TEST_F(OwnRules, TwoOfOneNameAreTwoAlerts) {
   EXPECT_THAT(page(0, 400), ElementsAre("firing Large infra2 [severity=warning]",
                                         "firing Large infra2 [severity=critical]",
                                         "firing Large infra2 [severity=critical #2]"));
-  Engine after("prod", rules_);
+  WordedEngine after("prod", rules_);
   after.restore(engine_.state());
   std::swap(engine_, after);
   EXPECT_THAT(page(0, 400), IsEmpty()) << "a restart reports none of them again";

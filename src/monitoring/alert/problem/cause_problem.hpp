@@ -8,13 +8,9 @@
 
 #include "alert/problem/problem.hpp"
 #include "model/diagnosis.hpp"
-#include "model/headline.hpp"
 #include "model/recorded_cause.hpp"
 
 namespace etcdmon::alert {
-
-/// Precondition: the cause is known.
-model::Headline describe_cause(const model::Diagnosis& cause);
 
 /// The rule or check whose next step and runbook apply. Precondition: the cause is known.
 std::string_view rule_for_cause(const model::Diagnosis& cause);

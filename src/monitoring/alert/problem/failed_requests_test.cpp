@@ -5,7 +5,6 @@
 #include "alert/rules/reported.hpp"
 #include "alert/testing/concluded.hpp"
 #include "alert/testing/scene.hpp"
-#include "alert/words/headline/headline.hpp"
 
 namespace etcdmon::alert {
 namespace {
@@ -38,14 +37,14 @@ class FailedRequests : public testing::Test {
   }
 
   Scene scene_ = Scene::of(3);
-  Engine engine_{"prod", [] {
-                   auto rules = default_rules();
-                   std::erase_if(rules, [](const ActiveRule& each) {
-                     return each.rule->name != error_ratio_rule() &&
-                            each.rule->name != kLeasesExpired;
-                   });
-                   return rules;
-                 }()};
+  WordedEngine engine_{"prod", [] {
+                         auto rules = default_rules();
+                         std::erase_if(rules, [](const ActiveRule& each) {
+                           return each.rule->name != error_ratio_rule() &&
+                                  each.rule->name != kLeasesExpired;
+                         });
+                         return rules;
+                       }()};
   model::ClusterView view_;
 };
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "alert/problem/ranking.hpp"
-#include "alert/words/headline/headline.hpp"
+#include "alert/rules/impact.hpp"
 
 namespace etcdmon::alert {
 

@@ -146,22 +146,22 @@ bool concerns_published_port(const model::Verdict& verdict, const ClusterView& c
 }
 
 // What applications notice although a problem does not affect them.
-std::string_view effect_of_others(const ClusterView& cluster) {
+OtherEffect effect_of_others(const ClusterView& cluster) {
+  using enum OtherEffect;
   const auto& assessment = cluster.assessment;
   const auto& service = assessment.service;
   const auto is_certain = [&cluster](const model::Verdict& verdict) {
     return model::fails_requests(verdict) && !concerns_published_port(verdict, cluster);
   };
-  if (model::requests_wait(assessment)) return "Writes wait for a new leader.";
+  if (model::requests_wait(assessment)) return kElection;
   if (service.impact == Impact::kSomeFail && assessment.partition.cut_off.empty() &&
       std::ranges::none_of(assessment.verdicts, is_certain))
-    return "Another problem may be affecting applications.";
-  if (service.impact >= Impact::kSomeFail) return kOthersAffect;
-  if (any_requests_fail_now(cluster)) return "Some requests are failing.";
-  if (!service.writes && service.reads == true)
-    return "It is unknown whether writes work, because etcd's alarms cannot be read.";
-  if (!service.writes || has_unseen_voter(cluster)) return "Applications may not be working.";
-  return service.impact == Impact::kSlow ? kSomeAreSlow : kApplicationsWork;
+    return kPossibleFailure;
+  if (service.impact >= Impact::kSomeFail) return kFailure;
+  if (any_requests_fail_now(cluster)) return kFailingRequests;
+  if (!service.writes && service.reads == true) return kUnreadAlarms;
+  if (!service.writes || has_unseen_voter(cluster)) return kUnproven;
+  return service.impact == Impact::kSlow ? kSlow : kNone;
 }
 
 // The position of the verdict that an alert reports; the number of verdicts if there is none.

@@ -1,4 +1,4 @@
-// alert/problem/problem.hpp: a problem, and what each kind of problem means for applications.
+// alert/problem/problem.hpp: something that is wrong with a cluster, and since when.
 #pragma once
 
 #include <chrono>
@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "alert/rules/explains.hpp"
-#include "alert/rules/rule.hpp"
+#include "alert/rules/impact.hpp"
 #include "base/clock.hpp"
 #include "model/diagnosis.hpp"
 #include "model/headline.hpp"
@@ -19,9 +19,24 @@
 
 namespace etcdmon::alert {
 
-inline constexpr std::string_view kApplicationsWork = "Applications work.";
-inline constexpr std::string_view kSomeAreSlow = "Some requests are slow.";
-inline constexpr std::string_view kOthersAffect = "Another problem is affecting applications.";
+/// What applications notice of other problems.
+enum class OtherEffect : std::uint8_t {
+  kUnknown,
+  kNone,
+  kSlow,
+  kElection,
+  kFailingRequests,
+  kPossibleFailure,
+  kFailure,
+  kUnreadAlarms,  ///< so writes may be refused
+  kUnproven,      ///< nothing shows that requests work
+};
+
+/// Of all alerts of an incident, which may have had more impact than its worst problem.
+struct IncidentTotals {
+  model::Impact impact = model::Impact::kNone;
+  Duration without_writes{0};
+};
 
 /// Why members are not available although their processes run.
 enum class StartProgress : std::uint8_t { kNone, kStarting, kCannotJoin };
@@ -52,12 +67,10 @@ struct Problem {
   /// Its members may only be slow, or may work although the monitor cannot reach them.
   bool is_unproven = false;
   StartProgress start = StartProgress::kNone;  ///< of all of its members
-  /// The impact of a problem that applications do not notice; empty: not known.
-  std::string_view otherwise = kApplicationsWork;
-  /// Of all alerts of its incident, which may have had more impact than this problem.
-  model::Impact worst_of_incident = model::Impact::kNone;
-  Duration without_writes{0};  ///< the total of all outages of its incident
-  std::string_view method{};   ///< that has most of the failed requests; empty: none
+  /// Stands for its impact if applications do not notice this problem.
+  OtherEffect otherwise = OtherEffect::kNone;
+  IncidentTotals of_incident{};
+  std::string_view method{};  ///< that has most of the failed requests; empty: none
   /// As in Verdict. Without a view of the cluster, it is assumed for DataLost.
   bool is_data_at_risk = false;
   bool is_repaired = false;          ///< of a CORRUPT alarm: the members have the same data again
@@ -77,14 +90,6 @@ struct Problems {
   /// Each has `until`, but its alert may still fire. They never lead while a problem is present.
   std::vector<Problem> ended;
 };
-
-/// Repeated elections are a problem until this long after the last one. Only their count remains.
-inline constexpr std::chrono::minutes kElectionsLast{1};
-
-/// The kind of headline, judged by rule and subject alone. The cluster's state may refine it.
-HeadlineKind kind_of(std::string_view rule, std::string_view subject);
-/// The member that a subject names: "infra2" of "infra2 client url".
-std::string member_in(std::string_view subject);
 
 /// A problem with only the fields that follow from its rule and subject.
 Problem problem_of(std::string_view rule, std::string_view subject, model::Severity severity,
@@ -107,19 +112,5 @@ bool is_proposal(std::string_view rule);
 /// Whether a problem happened at one moment, like a deletion or the expiry of leases.
 bool is_loss(const Problem& problem);
 model::Impact level_of(const Problem& problem);
-model::Tone tone_of(const Problem& problem);
-/// Whether one headline names both, for example two members that are down.
-bool have_same_text(const Problem& one, const Problem& other);
-
-model::Headline describe(const Problem& problem);
-/// "Quorum was lost."; empty: its rule has no such text.
-std::string past_text_of(const Problem& problem);
-/// The problem is over, but its alert still fires.
-model::Headline describe_recovery(const Problem& problem);
-model::Headline describe_end(const Problem& problem, WallTime ended);
-/// For one line about a problem that has `until`: "m3 was down for 40 s."
-std::string describe_past(const Problem& problem);
-/// Adds "30 leases expired." to the impact, unless there are none.
-model::Headline with_expired_leases(model::Headline headline, std::int64_t leases);
 
 }  // namespace etcdmon::alert

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "alert/problem/present_problems.hpp"
-#include "alert/words/headline/headline.hpp"
+#include "alert/rules/impact.hpp"
 
 namespace etcdmon::alert {
 

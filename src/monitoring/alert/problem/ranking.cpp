@@ -106,14 +106,9 @@ bool is_worse_kind(const Problem& one, const Problem& other) {
 }
 
 bool is_standing(const Problem& problem) {
-  using enum ProblemKind;
   if (problem.cause) return !slows_requests(*problem.cause);
   const auto* const rule = find_rule(problem.rule);
-  if (rule == nullptr || problem.kind != HeadlineKind::kOther || is_loss(problem) ||
-      level_of(problem) != model::Impact::kNone ||
-      (rule->check && definition_of(*rule->check).effect == model::CheckEffect::kUnhealthy))
-    return false;
-  return !(kinds::kConsequences | kSlowDisk | kMonitorIsolated | kMonitorSlow).has(rule->problem);
+  return rule != nullptr && lasts_unnoticed(*rule, problem.kind, problem.meaning);
 }
 
 }  // namespace etcdmon::alert

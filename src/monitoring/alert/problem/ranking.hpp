@@ -24,7 +24,7 @@ std::vector<std::size_t> leaders_of(std::span<const Problem> ranked);
 
 /// Whether applications notice more of `one` than of `other`, judged only by kind and impact.
 bool is_worse_kind(const Problem& one, const Problem& other);
-/// Whether a problem may last for weeks unnoticed by applications, such as an old backup.
+/// As lasts_unnoticed(), also for a problem that a cause implies.
 bool is_standing(const Problem& problem);
 
 }  // namespace etcdmon::alert

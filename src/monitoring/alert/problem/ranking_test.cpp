@@ -10,7 +10,6 @@
 #include "alert/rules/reported.hpp"
 #include "alert/testing/concluded.hpp"
 #include "alert/testing/scene.hpp"
-#include "alert/words/headline/headline.hpp"
 
 namespace etcdmon::alert {
 namespace {
@@ -136,7 +135,7 @@ TEST(HeadlineAndNextStep, NameTheSameProblem) {
   for (const auto& row : table) {
     SCOPED_TRACE(row.name);
     auto scene = Scene::of(3);
-    Engine engine("prod");
+    WordedEngine engine("prod");
     row.first(scene);
     (void)engine.step(scene.now, scene.input());
     scene.advance(row.pause);
@@ -150,7 +149,7 @@ TEST(HeadlineAndNextStep, NameTheSameProblem) {
 
 TEST(HeadlineOfMembersThatDropOut, CountsAllOfThem) {
   auto scene = Scene::of(3);
-  Engine engine("prod");
+  WordedEngine engine("prod");
   for (const auto* const text :
        {"One member keeps dropping out.", "2 members keep dropping out."}) {
     const auto number = scene.assessment.verdicts.size() + 1;

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "alert/words/headline/headline.hpp"
+#include "alert/rules/impact.hpp"
 
 namespace etcdmon::alert {
 

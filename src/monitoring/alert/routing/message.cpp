@@ -9,7 +9,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "alert/words/headline/names.hpp"
+#include "alert/words/notified_alert.hpp"
+#include "base/short_text.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::alert {

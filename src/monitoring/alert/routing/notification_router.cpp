@@ -10,7 +10,7 @@
 #include "alert/engine/engine_state.hpp"
 #include "alert/routing/pages.hpp"
 #include "alert/routing/reconcile.hpp"
-#include "alert/words/data_loss.hpp"
+#include "alert/rules/loss_rules.hpp"
 
 namespace etcdmon::alert {
 

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "alert/routing/message.hpp"
+#include "alert/words/notified_alert.hpp"
 
 namespace etcdmon::alert {
 

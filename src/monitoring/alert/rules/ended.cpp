@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "alert/problem/problem.hpp"
+#include "alert/rules/impact.hpp"
 #include "alert/rules/leader_changes.hpp"
 #include "alert/rules/rule.hpp"
 #include "base/units.hpp"
@@ -83,47 +83,6 @@ Ending ending_of(const model::Alert& alert) {
           .is_unobserved = alert.is_start_unobserved || alert.is_end_unobserved};
 }
 
-std::string hidden_text(const model::Alert& alert, Obstacle obstacle) {
-  const auto of_member = [&alert](std::string_view fault) {
-    return fmt::format("{} of {} now has a different problem: {}.", alert.subject, alert.cluster,
-                       fault);
-  };
-  const auto of_cluster = [&alert](std::string_view fault) {
-    return fmt::format("The cluster {} now has a different problem: {}.", alert.cluster, fault);
-  };
-  switch (obstacle) {
-    case Obstacle::kMemberSilent:
-      return of_member("it is not responding");
-    case Obstacle::kMemberCutOff:
-      return of_member("it cannot reach the leader");
-    case Obstacle::kNotReplaced:
-      return fmt::format("{} was removed from {}, and no new member has taken its place yet.",
-                         alert.subject, alert.cluster);
-    case Obstacle::kRestored:
-      return fmt::format("The cluster {} was restored, and is not monitored yet.", alert.cluster);
-    case Obstacle::kNoQuorum:
-      return of_cluster("it is not accepting writes");
-    case Obstacle::kTooFewMembers:
-      return of_cluster("too few of its members are up");
-    case Obstacle::kTwoLeaders:
-      return of_cluster("two members claim to be the leader");
-    case Obstacle::kWritesRefused:
-      return of_cluster("it refuses all writes");
-    case Obstacle::kReadsTimeOut:
-      return of_cluster("its reads are timing out");
-    case Obstacle::kLinksCut:
-      return of_cluster("members are cut off from each other");
-    case Obstacle::kLinksOfAbsentMember:
-      return of_cluster("not all of its members are up");
-    case Obstacle::kLinksUnmeasured:
-      return of_cluster("some of its links have not been measured yet");
-    case Obstacle::kNone:
-    case Obstacle::kUnobserved:
-      break;
-  }
-  return alert.summary;
-}
-
 std::string ended_text(const RuleInput& input, const model::Alert& alert, const Ending& ending) {
   const auto duration = duration_text(ending);
   const auto member = member_of(input, alert);
@@ -161,20 +120,10 @@ std::string ended_text(const RuleInput& input, const model::Alert& alert, const 
                      fmt::arg("size", describe_size(input, member)));
 }
 
-std::string ending_text(std::string_view rule, std::string_view subject) {
-  return describe_recovery(problem_of(rule, subject, model::Severity::kWarning, {})).text;
-}
-
 std::string left_text(std::string_view rule, std::string_view subject, std::string_view cluster,
                       const Ending& ending) {
   return fmt::format("{} is no longer a member of {}.{}", member_in(subject), cluster,
                      duration_of_loss(rule, ending));
-}
-
-std::string tolerance_text(int failures_tolerated) {
-  if (failures_tolerated == 0) return "The cluster now has no redundancy.";
-  return fmt::format("The cluster now tolerates the loss of {} member{}.", failures_tolerated,
-                     failures_tolerated == 1 ? "" : "s");
 }
 
 std::string ended_user_text(const model::Alert& alert, const Ending& ending, bool has_summary) {

@@ -4,7 +4,6 @@
 #include <string>
 #include <string_view>
 
-#include "alert/engine/end_evidence.hpp"
 #include "alert/rules/rule_input.hpp"
 #include "model/alert.hpp"
 
@@ -19,18 +18,12 @@ struct Ending {
 /// From the beginning of the alert's problem until its end. Precondition: it has `cleared_at`.
 Ending ending_of(const model::Alert& alert);
 
-/// Replaces the text of an alert whose problem is hidden: "infra3 of prod now has a different
-/// problem: it is not responding." Precondition: the obstacle is one that the monitor has observed.
-std::string hidden_text(const model::Alert& alert, Obstacle obstacle);
-
 /// Of a built-in rule: "infra3 of prod is responding again. It was down for 3 min 40 s."
 std::string ended_text(const RuleInput& input, const model::Alert& alert, const Ending& ending);
 /// "infra3 is no longer a member of prod. This problem lasted 3 min 40 s." It has a duration only
 /// if the member was lost: nobody can tell when its other problems ended once it has stopped.
 std::string left_text(std::string_view rule, std::string_view subject, std::string_view cluster,
                       const Ending& ending);
-/// Follows that text in a message: "The cluster now tolerates the loss of 1 member."
-std::string tolerance_text(int failures_tolerated);
 /// Of a user's rule: "Resolved after 3 min 40 s: " and the rule's own summary. Without one, the
 /// summary is the value that is over: "MemberGone no longer fires for s3 of shop. It did for 35 s."
 std::string ended_user_text(const model::Alert& alert, const Ending& ending, bool has_summary);
@@ -40,7 +33,5 @@ std::string forgotten_text(std::string_view rule, std::string_view cluster);
 std::string retired_text(const model::Alert& alert);
 /// The cluster was removed from the configuration.
 std::string unwatched_text(const model::Alert& alert);
-/// Of an alert that still fires although its rule no longer finds the problem.
-std::string ending_text(std::string_view rule, std::string_view subject);
 
 }  // namespace etcdmon::alert

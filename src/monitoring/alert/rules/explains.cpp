@@ -6,7 +6,6 @@
 #include <string>
 #include <tuple>
 
-#include "alert/cause/diagnosis.hpp"
 #include "alert/rules/problem_key.hpp"
 #include "alert/rules/rule.hpp"
 #include "base/printable_text.hpp"
@@ -273,6 +272,16 @@ bool can_produce(const ProblemRef& cause, const ProblemRef& effect) {
 
 bool can_produce(const model::CauseKey& cause, std::string_view rule, std::string_view subject) {
   return fit_of(cause, ref_of(rule, {}).kind, subject).can_produce;
+}
+
+bool joins_its_effect(const ProblemRef& cause, const ProblemRef& effect) {
+  using enum ProblemKind;
+  if (!can_produce(cause, effect)) return false;
+  if (!(kinds::kFailures | kElections).has(cause.kind) || !kinds::kConsequences.has(effect.kind))
+    return true;
+  const bool is_of_cluster = cause.kind == kNoQuorum || cause.kind == kPartition;
+  constexpr auto kFirstSigns = kCutOffMember | kSuspectedPartition | kDisputedLeader;
+  return effect.kind == kFewerMembers || (is_of_cluster && kFirstSigns.has(effect.kind));
 }
 
 bool sustains(const model::CauseKey& cause, std::string_view rule, std::string_view subject) {

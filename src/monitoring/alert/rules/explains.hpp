@@ -6,7 +6,6 @@
 #pragma once
 
 #include <optional>
-#include <span>
 #include <string_view>
 
 #include "alert/rules/problem_kind.hpp"
@@ -55,18 +54,10 @@ bool can_produce(const model::CauseKey& cause, std::string_view rule, std::strin
 /// Whether the cause can produce the problem for as long as it lasts. A member that stops makes
 /// requests fail only at first.
 bool sustains(const model::CauseKey& cause, std::string_view rule, std::string_view subject);
+/// Whether a cause that fires after its effect joins the incident of that effect. A failure does
+/// not join the incident of a mere symptom: pagers would not page anyone for it.
+bool joins_its_effect(const ProblemRef& cause, const ProblemRef& effect);
 /// Whether the table has any diagnosed cause for the problems of this rule.
 bool has_causes(std::string_view rule);
-
-/// The recorded cause of a problem; nullptr: it is not known. A first guess is replaced by its
-/// correction. With `at`, the answer is for that moment of a problem whose cause may have changed.
-const model::RecordedCause* cause_of(const ProblemRef& effect,
-                                     std::span<const model::RecordedCause> records,
-                                     std::optional<WallTime> at = {});
-
-/// The better diagnosis of the same problem that directly followed a first guess. nullptr: `guess`
-/// was not corrected.
-const model::RecordedCause* correction_of(const model::RecordedCause& guess,
-                                          std::span<const model::RecordedCause> records);
 
 }  // namespace etcdmon::alert

@@ -2,7 +2,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "alert/problem/incident/incident_book.hpp"
 #include "alert/testing/followed_incidents.hpp"
 #include "alert/testing/scene.hpp"
 #include "model/testing/states.hpp"

@@ -24,26 +24,29 @@ constexpr std::chrono::minutes kTrendsCount{2};
 // Round trips that a page of metrics may need.
 constexpr int kTripsOfPage = 3;
 
+constexpr std::chrono::seconds kStalledSync{5};
+// A stall is measured from the first page after its beginning to the last one.
+constexpr std::chrono::seconds kNoticedSync{30};
+// Longer than an election timeout, after which a member without its peers knows no leader.
+constexpr std::chrono::seconds kStalledWithoutMessages{15};
+
+// A member may also receive messages that it cannot answer because its links are congested, or
+// recover one direction at a time.
+bool may_wait_for_links(const Measurements& cluster, std::size_t i) {
+  constexpr double kCongested = 0.3;  // seconds of a round trip
+  if (cluster.fastest_link(i) >= kCongested) return true;
+  const auto& assessment = cluster.assessment();
+  const auto cut =
+      std::ranges::find(assessment.verdicts, model::Check::kPartition, &model::Verdict::check);
+  const auto id = cluster.judged(i).id;
+  return cut != assessment.verdicts.end() &&
+         cluster.now() - cut->since > cluster.recent(i).since_last_sync.lasted + kNoticedSync &&
+         std::ranges::any_of(assessment.partition.cut_links, [id](const auto& link) {
+           return link.first == id || link.second == id;
+         });
+}
+
 }  // namespace
-
-Diagnosis make_cause(model::CauseKey key, std::string text, std::vector<std::string> evidence,
-                     model::Certainty certainty) {
-  std::ranges::sort(key.members);
-  Diagnosis cause{.kind = key.kind,
-                  .text = std::move(text),
-                  .certainty = certainty,
-                  .member = key.members.size() == 1 ? key.members.front() : std::string(),
-                  .members = std::move(key.members),
-                  .culprit = std::move(key.culprit)};
-  for (auto& each : evidence) cause.evidence.push_back({.text = std::move(each)});
-  return cause;
-}
-
-Diagnosis most_certain(std::vector<Diagnosis> causes) {
-  const auto best = std::ranges::max_element(
-      causes, {}, [](const Diagnosis& one) { return std::pair(one.is_known(), one.certainty); });
-  return best == causes.end() ? Diagnosis() : std::move(*best);
-}
 
 const Circumstances& Measurements::circumstances() const {
   static const Circumstances kNoCircumstances;
@@ -114,6 +117,25 @@ bool Measurements::waits_for_leader(std::size_t i) const {
     has_other_follower = true;
   }
   return has_other_follower;
+}
+
+DiskWait Measurements::disk_wait(std::size_t i) const {
+  // A process that is stopped, or has no CPU, does not sync either.
+  const auto& scrape = facts(i).scrape;
+  if (!scrape || !scrape->ok() || scrape->rtt() >= std::chrono::seconds(1)) return DiskWait::kNone;
+  const auto& since = recent(i).since_last_sync;
+  const auto& page = facts(i).metrics;
+  if (since.lasted < kStalledSync || !page || page->has_leader != true ||
+      page->snapshot_apply_inflight == true || judged(i).receives_snapshot ||
+      may_wait_for_links(*this, i))
+    return DiskWait::kNone;
+  // Raft answers each message of its leader, unless it waits for the disk.
+  if (since.sent_bytes > 0 && since.sent_bytes < since.received_bytes)
+    return DiskWait::kUnansweredMessages;
+  const auto limit = assessment().quorum.voters == 1 ? kStalledSync : kStalledWithoutMessages;
+  return since.received_bytes == 0 && since.proposals_pending_for >= limit
+             ? DiskWait::kPendingWrites
+             : DiskWait::kNone;
 }
 
 std::optional<double> Measurements::slow_answer(std::size_t i) const {

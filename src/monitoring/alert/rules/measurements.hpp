@@ -1,13 +1,14 @@
-// alert/rules/measurements.hpp: what a diagnosis reads, and the searches for each kind of cause.
+// alert/rules/measurements.hpp: comparisons between members, for rules and diagnoses.
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "alert/cause/diagnosis.hpp"
 #include "alert/rules/circumstances.hpp"
+#include "model/cluster_view.hpp"
 #include "model/trends.hpp"
 
 namespace etcdmon::alert {
@@ -22,6 +23,24 @@ inline constexpr double kSlowSync = 0.05;
 inline constexpr double kSlowPulse = 0.05;
 /// With fewer pages, a single slow answer or a short burst of requests decides a value.
 inline constexpr std::uint64_t kPagesForConfidence = 4;
+
+/// What is known about a cluster at one moment. A diagnosis does not read the stored history.
+struct Symptoms {
+  const model::Observation& seen;
+  const model::Assessment& assessment;
+  const std::vector<model::MemberView>& members;  ///< same order as seen.members
+  const Circumstances* circumstances = nullptr;   ///< nullptr: none
+};
+inline Symptoms symptoms_of(const model::ClusterView& view) {
+  return {view.observation, view.assessment, view.members, view.circumstances.get()};
+}
+
+/// What shows that a member waits for its disk.
+enum class DiskWait : std::uint8_t {
+  kNone,
+  kUnansweredMessages,
+  kPendingWrites,
+};
 
 /// A value of the member that has the highest one.
 struct Highest {
@@ -71,8 +90,11 @@ class Measurements {
 
   /// Whether the monitor's linearizable reads through the member are slow or fail now.
   bool reads_slowly(std::size_t i) const;
-  /// See alert::waits_for_leader().
+  /// A follower asks the leader before each linearizable read. So if the reads of all followers are
+  /// about as slow as this one's, and its own work is fast, they say nothing about this member.
   bool waits_for_leader(std::size_t i) const;
+  /// Whether its disk has stalled, although its process runs.
+  DiskWait disk_wait(std::size_t i) const;
   /// Seconds until it has sent its metrics, if that is slow. It needs CPU for them, but no disk.
   std::optional<double> slow_answer(std::size_t i) const;
   /// The monitor itself may be slow, which only several pages of the other members can show.
@@ -93,40 +115,5 @@ class Measurements {
  private:
   Symptoms symptoms_;
 };
-
-/// Each search below returns an unknown cause if the measurements do not show its own.
-using model::Diagnosis;
-
-/// Sorts the members of `key`. If there is only one, the next step is taken there.
-Diagnosis make_cause(model::CauseKey key, std::string text, std::vector<std::string> evidence,
-                     model::Certainty certainty = model::Certainty::kLikely);
-/// Of equally certain ones, the first. Unknown if all are.
-Diagnosis most_certain(std::vector<Diagnosis> causes);
-inline model::Certainty likely_if(bool is_confirmed) {
-  return is_confirmed ? model::Certainty::kLikely : model::Certainty::kPossible;
-}
-
-// resources.cpp: disks, CPU, and etcd's own upkeep of its database.
-Diagnosis find_stalled_disks(const Measurements& cluster);
-Diagnosis find_disk_pauses(const Measurements& cluster);
-Diagnosis find_slow_resource(const Measurements& cluster);
-/// See is_mere_slowness().
-Diagnosis find_slow_member(const Measurements& cluster);
-// stated.cpp
-Diagnosis find_elections(const Measurements& cluster);
-// network.cpp
-Diagnosis find_cut_links(const Measurements& cluster);
-Diagnosis find_lossy_monitor_link(const Measurements& cluster);
-// members.cpp: a member that does not answer, or has too many connections or slow watchers.
-Diagnosis find_why_member_is_lost(const Measurements& cluster, std::size_t member);
-Diagnosis find_expired_certificate(const Measurements& cluster, std::size_t member);
-Diagnosis find_slow_watchers(const Measurements& cluster, std::size_t member);
-Diagnosis find_excess_connections(const Measurements& cluster, std::size_t member);
-/// For a problem of the whole cluster. `found`: its cause apart from the members that are missing.
-Diagnosis with_missing_members(const Measurements& cluster, Diagnosis found, bool needs_majority);
-// database.cpp
-Diagnosis find_database_content(const Measurements& cluster);
-/// `prefix`: the keys whose growth is to be explained; nullopt: that of the whole database.
-Diagnosis find_database_growth(const Measurements& cluster, std::optional<std::string_view> prefix);
 
 }  // namespace etcdmon::alert

@@ -102,6 +102,8 @@ inline constexpr auto kGrowing = kGrowth | kUnreclaimedSpace;
 inline constexpr auto kFilling = kGrowing | kLittleSpace | kFullDatabase;
 /// Almost any fault of a cluster shows in these.
 inline constexpr auto kSymptoms = kFailingRequests | kSlowRequests | kEarlySign | kElections;
+/// They happen at one moment.
+inline constexpr auto kLosses = kDeletedKeys | kExpiredLeases;
 /// Their alerts are dated from the first of several events.
 inline constexpr auto kRepetitions = kCrashLoop | kFlapping | kElections;
 /// The monitor finds these when a member does not respond or does not follow its leader.

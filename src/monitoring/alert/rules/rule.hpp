@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "alert/rules/problem_kind.hpp"
+#include "alert/rules/rule_advice.hpp"
 #include "alert/rules/rule_input.hpp"
 #include "alert/rules/rule_texts.hpp"
 #include "model/check.hpp"

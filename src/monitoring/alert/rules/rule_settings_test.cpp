@@ -166,5 +166,66 @@ TEST(WrittenLimit, SuggestsThePointUnlessTheCommaMayGroupDigits) {
   EXPECT_THAT(error_for("1,000"), HasSubstr("use off, or a number"));
 }
 
+TEST(RuleSettings, ChangeCommonlyAndForOneCluster) {
+  const std::vector<RuleSettings> common = {
+      {.name = "FsyncSlow", .enabled = false},
+      {.name = "etcdHighFsyncDurations",
+       .warning = WrittenLimit{.value = 0.2, .unit = Unit::kSeconds},
+       .critical = WrittenLimit{.off = true},
+       .wait = 5min}};
+  const std::vector<RuleSettings> own = {
+      {.name = "etcdHighFsyncDurations",
+       .warning = WrittenLimit{.value = 0.3, .unit = Unit::kSeconds}},
+      {.name = "ViewDivergence", .severity = model::Severity::kWarning}};
+  const auto rules = tuned_rules({}, common, own);
+  const auto tuning = [&](std::string_view name) {
+    return std::ranges::find(rules, name, [](const auto& r) { return r.rule->name; })->tuning;
+  };
+  EXPECT_FALSE(tuning("FsyncSlow").enabled);
+  EXPECT_EQ(tuning("etcdHighFsyncDurations").limits[1], 0.3);
+  EXPECT_EQ(tuning("etcdHighFsyncDurations").limits[2], std::nullopt);
+  EXPECT_EQ(tuning("etcdHighFsyncDurations").wait[1], 5min);
+  EXPECT_EQ(tuning("ClusterIdMismatch").severity, model::Severity::kWarning)
+      << "one of those an alias stands for";
+}
+
+TEST(RuleSettings, OneSeverityKeepsTheMildestLimitAndItsPatience) {
+  const std::vector<RuleSettings> own = {
+      {.name = "etcdNoLeader", .severity = model::Severity::kWarning},
+      {.name = "QuotaSteps", .severity = model::Severity::kCritical},
+      {.name = "QuorumAtRisk", .severity = model::Severity::kCritical}};
+  const auto rules = tuned_rules({}, own, {});
+  const auto tuning = [&](std::string_view name) {
+    return std::ranges::find(rules, name, [](const auto& r) { return r.rule->name; })->tuning;
+  };
+  EXPECT_EQ(tuning("etcdNoLeader").limits, (Limits{std::nullopt, 1.0, std::nullopt}));
+  EXPECT_EQ(tuning("etcdNoLeader").wait[1], 1min);
+  EXPECT_EQ(tuning("QuotaSteps").limits, (Limits{std::nullopt, std::nullopt, 65.0}));
+  EXPECT_EQ(tuning("QuorumAtRisk").wait[2], 5min);
+}
+
+TEST(RuleSettings, SayWhatIsWrongWithThem) {
+  struct Row {
+    RuleSettings settings;
+    const char* says;
+  };
+  const WrittenLimit percent{.value = 50, .unit = Unit::kPercent};
+  for (const auto& row : {
+           Row{{}, "name a built-in rule"},
+           Row{{.name = "FdHigh", .warning = percent, .severity = model::Severity::kWarning},
+               "cannot be combined"},
+           Row{{.name = "etcdNoLeader", .warning = WrittenLimit{.value = 2}},
+               "is derived from the"},
+           Row{{.name = "NoLeader", .warning = percent}, "has no limits"},
+           Row{{.name = "FsyncSlow", .info = percent}, "must be a limit such as 10s"},
+           Row{{.name = "MemberHung", .wait = 10s}, "must be at least 1m"},
+       }) {
+    const auto complaints = row.settings.check();
+    ASSERT_EQ(complaints.size(), 1U) << row.says;
+    EXPECT_THAT(complaints[0].message, testing::HasSubstr(row.says));
+  }
+  EXPECT_TRUE((RuleSettings{.name = "FdHigh", .warning = percent}.check().empty()));
+}
+
 }  // namespace
 }  // namespace etcdmon::alert

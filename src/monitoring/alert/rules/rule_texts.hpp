@@ -1,5 +1,5 @@
-// alert/rules/rule_texts.hpp: what the alerts of a rule say: their meaning, their end, the next
-// step, and the chart that shows them.
+// alert/rules/rule_texts.hpp: what the alerts of a rule say: their meaning, their end, and the
+// chart that shows them.
 #pragma once
 
 #include <cstdint>
@@ -7,16 +7,12 @@
 #include <string>
 #include <string_view>
 
-#include "model/advice.hpp"
 #include "model/headline.hpp"
 #include "model/metric.hpp"
 
 namespace etcdmon::alert {
 
-struct AdviceCase;
-struct AdvisedMember;
-
-/// Headlines whose texts are in problem/problem.cpp. Of several problems, the one with the first
+/// Headlines whose texts are in words/headline/. Of several problems, the one with the first
 /// kind here leads the status of a cluster. From kFollowersApart on, failing requests come first.
 enum class HeadlineKind : std::uint8_t {
   kQuorumLost,
@@ -76,24 +72,6 @@ struct Ended {
   std::string_view text{};
   /// The words for {subject}, if the subject of the alert is no name.
   std::string (*describe_subject)(std::string_view subject) = nullptr;
-};
-
-/// Where the command of a next step runs.
-enum class Place : std::uint8_t {
-  kMember,   ///< on the machine of the member; of the leader if the alert names none
-  kMonitor,  ///< on the monitor's machine
-  kCluster,  ///< it is a command of this program that addresses the cluster: see own_command()
-};
-
-/// The next step of an operator: a function that decides it by the state of the cluster, or texts
-/// with `{member}` and other placeholders (words/advice/advice.cpp).
-struct RuleAdvice {
-  model::Advice (*make)(const AdviceCase& about) = nullptr;
-  std::string_view text{};
-  Place place = Place::kMember;
-  std::string_view command{};  ///< empty: none
-  /// Instead of `make`. If the member is not known, the step is to start those that are missing.
-  model::Advice (*for_member)(const AdviceCase& about, const AdvisedMember& member) = nullptr;
 };
 
 /// The metric whose chart shows what a rule measures.

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "alert/problem/record/restored_alerts.hpp"
+#include "alert/routing/incident_list.hpp"
 
 namespace etcdmon::alert {
 

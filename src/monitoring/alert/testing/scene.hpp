@@ -94,7 +94,7 @@ struct Scene {
   }
 
   /// As ClusterMonitor publishes it after the last step of `engine`.
-  model::ClusterView view(Engine& engine) const {
+  model::ClusterView view(WordedEngine& engine) const {
     const auto last = input();
     model::ClusterView out{
         .cluster = seen.cluster, .observation = seen, .assessment = assessment, .members = members};
@@ -110,7 +110,7 @@ struct Scene {
     for (auto& active : default_rules(thresholds)) {
       if (active.rule->name == rule) rules.push_back(active);
     }
-    Engine engine("prod", rules);
+    WordedEngine engine("prod", rules);
     (void)engine.step(now, input());
     advance(time);
     (void)engine.step(now, input());

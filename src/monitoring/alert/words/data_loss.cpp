@@ -7,7 +7,7 @@
 
 #include "alert/cause/facts.hpp"
 #include "alert/engine/engine_state.hpp"
-#include "alert/routing/notification_router.hpp"
+#include "model/loss_id.hpp"
 #include "model/texts.hpp"
 
 namespace etcdmon::alert {
@@ -42,21 +42,6 @@ std::optional<UnacceptedLoss> find_unaccepted_loss(const model::ClusterView& vie
                         .alert_id = fingerprint(view.cluster, rule_of(*loss), {}),
                         .summary = loss->summary,
                         .effect = effect_of_accepting(*loss, view)};
-}
-
-std::string accepted_loss(const NotificationRouter& router, std::string_view cluster) {
-  std::string id;
-  for (const auto rule : kLossRules) {
-    const auto* const alert = router.find_firing(fingerprint(cluster, rule, {}));
-    const auto* const incident =
-        alert == nullptr ? nullptr : router.incidents().find(alert->incident);
-    if (incident == nullptr) continue;
-    for (const auto& note : incident->notes) {
-      // An incident that was reopened has the notes on its earlier losses too.
-      if (!note.accepted_loss.empty() && note.at >= alert->firing_since) id = note.accepted_loss;
-    }
-  }
-  return id;
 }
 
 }  // namespace etcdmon::alert

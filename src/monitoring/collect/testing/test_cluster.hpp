@@ -28,6 +28,7 @@ enum class Mode : std::uint8_t {
   kUnstarted,
 };
 
+// lint: allow(members): each is something that a test can set alone
 struct SimMember {
   model::MemberEntry entry;
   Mode mode = Mode::kUp;
@@ -72,6 +73,7 @@ struct SimMember {
 
 /// Members "a", "b", "c", … with ids 1, 2, 3, …, led by the first one in term 5. Every step is a
 /// pulse and takes a second.
+// lint: allow(members): the public ones are settings of a test
 class TestCluster {
  public:
   explicit TestCluster(int voters, int learners = 0);

@@ -9,8 +9,8 @@
 #include <nlohmann/json.hpp>
 
 #include "alert/rules/rule.hpp"
-#include "alert/words/headline/names.hpp"
 #include "base/rfc3339.hpp"
+#include "base/short_text.hpp"
 #include "insight/explain/occurrences.hpp"
 #include "insight/recorded_problems.hpp"
 #include "model/texts.hpp"
@@ -133,7 +133,8 @@ class EventList {
       occurrence = {.at = at,
                     .cause = cause,
                     .member = member_of(event),
-                    .text = as_phrase(alert::first_sentence(event.text)),
+                    .text = as_phrase(first_sentence(event.text),
+                                      std::array{member_of(event), event.cluster, event.subject}),
                     .event_type = event.type};
     } else {
       occurrence.until = std::max(at, occurrence.until.value_or(occurrence.at));
@@ -184,14 +185,14 @@ void add_expired_certificates(const RecordedPast& past, std::vector<Occurrence>&
 
 }  // namespace
 
-std::string as_phrase(std::string text) {
+std::string as_phrase(std::string text, std::span<const std::string> names) {
   if (text.ends_with('.')) text.pop_back();
-  // Other first words may be names.
-  for (const std::string_view word :
-       {"The ", "Reads ", "Writes ", "Written ", "Network ", "Clients ", "A ", "Either ", "Old ",
-        "Live ", "Data ", "Round ", "This "}) {
-    if (text.starts_with(word)) text.front() = static_cast<char>(text.front() - 'A' + 'a');
-  }
+  const auto word = text.substr(0, text.find(' '));
+  // Abbreviations and the names of rules have further capitals.
+  const auto is_capital = [](char c) { return c >= 'A' && c <= 'Z'; };
+  if (std::ranges::count_if(word, is_capital) == 1 && is_capital(word.front()) &&
+      std::ranges::count(names, word) == 0)
+    text.front() = static_cast<char>(text.front() - 'A' + 'a');
   return text;
 }
 

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "alert/cause/cause_of.hpp"
 #include "alert/rules/explains.hpp"
 #include "alert/rules/reported.hpp"
 #include "base/units.hpp"
@@ -38,13 +39,14 @@ std::string summary_of(const ExplainedProblem& problem) {
   const auto& cause = problem.cause;
   if (!cause.is_known())
     return problem.text + " The cause is not known." + alert::meanwhile(problem.observations);
-  return fmt::format("{} {}: {}.", problem.text, label_of(cause.certainty), as_phrase(cause.text));
+  return fmt::format("{} {}: {}.", problem.text, label_of(cause.certainty),
+                     as_phrase(cause.text, cause.members));
 }
 
 Occurrence occurrence_of(const Listed& listed) {
   const auto& [record, times, was_corrected] = listed;
   const auto& cause = record.diagnosis;
-  auto text = as_phrase(cause.text);
+  auto text = as_phrase(cause.text, cause.members);
   if (record.is_cause()) text.insert(0, cause.is_confident() ? "diagnosed: " : "possible cause: ");
   if (was_corrected)
     text += " (a first guess that was corrected later)";

@@ -12,6 +12,8 @@
 #include "alert/problem/failed_requests.hpp"
 #include "alert/problem/recorded_order.hpp"
 #include "alert/rules/explains.hpp"
+#include "alert/words/headline/cause_headline.hpp"
+#include "alert/words/headline/headline.hpp"
 #include "base/units.hpp"
 #include "insight/explain/occurrences.hpp"
 #include "model/texts.hpp"

@@ -7,11 +7,13 @@
 
 #include <fmt/format.h>
 
+#include "alert/cause/cause_of.hpp"
 #include "alert/problem/failed_requests.hpp"
 #include "alert/rules/explains.hpp"
+#include "alert/rules/impact.hpp"
 #include "alert/rules/prefix_growth.hpp"
 #include "alert/words/headline/headline.hpp"
-#include "alert/words/headline/names.hpp"
+#include "base/short_text.hpp"
 #include "insight/incident/times.hpp"
 #include "insight/recorded_problems.hpp"
 #include "model/texts.hpp"
@@ -164,12 +166,11 @@ FactLines lines_of_events(const model::Incident& incident, const IncidentLogs& l
     const auto* const row = std::ranges::find(kFactEvents, event.type, &FactEvent::type);
     if (row == kFactEvents.end()) continue;
     // Further sentences of an event are advice for the time when it happened.
-    FactLine line{.fact = {.since = event.at,
-                           .severity = event.severity,
-                           .text = alert::first_sentence(event.text)},
-                  .topic = {row->kind, row->type},
-                  .past = fmt::format(fmt::runtime(row->past), event.subject),
-                  .count = count_in(event)};
+    FactLine line{
+        .fact = {.since = event.at, .severity = event.severity, .text = first_sentence(event.text)},
+        .topic = {row->kind, row->type},
+        .past = fmt::format(fmt::runtime(row->past), event.subject),
+        .count = count_in(event)};
     if (is_of_one_member(event.type)) line.topic.subject = event.subject;
     if (!row->ends_with.empty()) {
       const auto* const end = end_of_event(event, *row, all);

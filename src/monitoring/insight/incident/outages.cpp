@@ -4,9 +4,10 @@
 #include <chrono>
 #include <iterator>
 
+#include "alert/cause/cause_of.hpp"
 #include "alert/engine/engine_state.hpp"
 #include "alert/rules/explains.hpp"
-#include "alert/words/headline/headline.hpp"
+#include "alert/rules/impact.hpp"
 
 namespace etcdmon::insight {
 

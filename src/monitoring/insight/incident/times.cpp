@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "alert/rules/explains.hpp"
-#include "alert/words/headline/headline.hpp"
+#include "alert/rules/impact.hpp"
 
 namespace etcdmon::insight {
 

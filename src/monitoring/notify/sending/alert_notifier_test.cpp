@@ -277,7 +277,7 @@ TEST(AlertNotifier, AnOutageThatEndsWhileTheMonitorIsStoppedHasOnlyAMinimumLengt
     auto scene = alert::Scene::of(3);
     StoppedClock clock;
     std::string last_summary;
-    const auto run = [&](AlertNotifier& notifier, alert::Engine& engine,
+    const auto run = [&](AlertNotifier& notifier, alert::WordedEngine& engine,
                          alert::RestoredAlerts& books, std::chrono::seconds time) {
       auto& book = books.incidents;
       for (; time > 0s; --time) {
@@ -296,7 +296,7 @@ TEST(AlertNotifier, AnOutageThatEndsWhileTheMonitorIsStoppedHasOnlyAMinimumLengt
     const std::vector<alert::ActiveRule> rules{{rule, rule->tuning}};
     scene.verdict(model::Check::kAlarmNospace, model::Severity::kCritical);
     AlertNotifier first(save, clock, {});
-    alert::Engine before("prod", rules);
+    alert::WordedEngine before("prod", rules);
     alert::RestoredAlerts books_before;
     run(first, before, books_before, 90s);
     save(store::to_change({.running_until = scene.now.wall}));
@@ -305,7 +305,7 @@ TEST(AlertNotifier, AnOutageThatEndsWhileTheMonitorIsStoppedHasOnlyAMinimumLengt
     clock.time = scene.now;
     const auto saved = AlertNotifier::Saved::read(*store).value();
     AlertNotifier second(save, clock, {});
-    alert::Engine after("prod", rules);
+    alert::WordedEngine after("prod", rules);
     auto restored = second.load_alerts(saved, "prod");
     after.restore(restored.alerts, scene.now.steady + 90s);
     ASSERT_TRUE(second.restore(saved, scene.now.wall));

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "alert/words/headline/headline.hpp"
+#include "alert/rules/impact.hpp"
 #include "base/stored_codecs.hpp"
 #include "model/keyless_causes.hpp"
 #include "model/verdict.hpp"

@@ -11,6 +11,7 @@
 
 #include "alert/routing/notification_router.hpp"
 #include "alert/rules/reported.hpp"
+#include "alert/words/notified_alert.hpp"
 #include "model/texts.hpp"
 
 namespace etcdmon::notify {

@@ -7,7 +7,7 @@
 
 #include "alert/routing/monitor_routes.hpp"
 #include "alert/rules/about_monitor.hpp"
-#include "alert/words/advice/own_command.hpp"
+#include "alert/words/command/own_command.hpp"
 #include "base/shell_word.hpp"
 #include "base/units.hpp"
 #include "model/texts.hpp"
@@ -80,8 +80,8 @@ MonitorAlerts::MonitorAlerts(AlertNotifier& notifier, const Clock& clock, OnStep
     : notifier_(notifier),
       clock_(clock),
       on_step_(std::move(on_step)),
-      engine_(std::string(alert::kThisMonitor), active_rules_about_monitor(),
-              {.monitor_host = os::host_name(), .invocations = std::move(invocations)}) {}
+      engine_(std::string(alert::kThisMonitor), active_rules_about_monitor()),
+      access_{.monitor_host = os::host_name(), .invocations = std::move(invocations)} {}
 
 std::vector<ChannelHealth> MonitorAlerts::restore(const AlertNotifier::Saved& saved) {
   auto restored = notifier_.load_alerts(saved, AlertNotifier::kNoCluster);
@@ -108,9 +108,11 @@ void MonitorAlerts::set_findings(std::string_view rule, std::vector<alert::Findi
   const auto now = clock_.now();
   model::Observation nothing;
   nothing.at = now;
-  auto events = engine_.step(
-      now,
-      {.seen = nothing, .assessment = {}, .members = {}, .thresholds = {}, .reported = &findings_});
+  const alert::RuleInput input{
+      .seen = nothing, .assessment = {}, .members = {}, .thresholds = {}, .reported = &findings_};
+  auto events = engine_.step(now, input);
+  causes_.step(engine_, input, events);
+  alert::word_alerts(engine_, causes_, access_, events);
   engine_.set_incidents(
       incidents_.step(problems_.follow(events, engine_.state(), now), events, now));
   incidents_.find_causes(engine_.state(), {});
@@ -134,7 +136,7 @@ void MonitorAlerts::set_channels(const std::vector<ChannelHealth>& channels) {
     if (!health.broken) continue;
     broken.insert(health.channel);
     findings.push_back(finding_about(health, notifier_.router().options().filter_of(health.channel),
-                                     engine_.access(), now));
+                                     access_, now));
   }
   // Otherwise one failed attempt of a receiver would hand an old warning to a pager.
   if (!std::ranges::includes(broken_, broken))

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "alert/engine/engine.hpp"
+#include "alert/words/alert_texts.hpp"
 #include "base/clock.hpp"
 #include "notify/delivery_worker.hpp"
 #include "notify/sending/alert_notifier.hpp"
@@ -48,6 +49,8 @@ class MonitorAlerts {
   const Clock& clock_;
   OnStep on_step_;
   alert::Engine engine_;
+  alert::AlertCauses causes_;
+  alert::EtcdAccess access_;
   alert::IncidentBook incidents_;
   alert::ProblemBook problems_;
   alert::FindingsByRule findings_;

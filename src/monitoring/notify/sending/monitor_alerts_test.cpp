@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "alert/rules/about_monitor.hpp"
-#include "alert/words/advice/own_command.hpp"
+#include "alert/words/command/own_command.hpp"
 #include "notify/registry.hpp"
 
 namespace etcdmon::notify {

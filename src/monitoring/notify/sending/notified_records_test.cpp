@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "alert/testing/router_scene.hpp"
+#include "alert/words/notified_alert.hpp"
 #include "store/alert_json.hpp"
 
 namespace etcdmon::notify {

@@ -9,6 +9,7 @@
 
 #include "alert/routing/pages.hpp"
 #include "alert/rules/rule.hpp"
+#include "alert/words/notified_alert.hpp"
 #include "model/keyless_causes.hpp"
 #include "notify/detail/json_text.hpp"
 #include "notify/sending/stored_times.hpp"
@@ -100,7 +101,7 @@ SentProblem told_in(const Json& state, const Report& report, alert::GroupPtr gro
   if (stage.severity != report.stage.severity && state.contains("impact"))
     stage.impact = model::parse_impact(state.at("impact").get<std::string>());
   auto answers = state.value("bases", Names());
-  for (auto& answer : answers) answer = model::key_with_cause(std::move(answer));
+  for (auto& answer : answers) answer = model::basis_with_key(std::move(answer));
   const auto at = time_of(state.at("at"));
   SentProblem told{.shown_as = name == "closed" ? ShownAs::kDropped
                                : name == "resolved"

@@ -64,16 +64,16 @@ class JoinPlan {
         must_remove && can_be_stopped(subject) && old == subject.name() && !adds_itself;
     if (must_remove && !is_replaced)
       add_own(subject, fmt::format("Remove the old {} from the member list.", old),
-              "member remove " + to_hex(entry->id), kRemovalIsFinal);
+              {model::Verb::kMemberRemove, {to_hex(entry->id)}}, kRemovalIsFinal);
     prepare(subject);
     if (is_replaced)
-      add_own(subject, fmt::format("Replace {} in the member list.", old),
-              fmt::format("member replace {} --peer-urls={} --no-wait", to_hex(entry->id),
-                          shell_word(subject.peer_url())),
-              kRemovalIsFinal);
+      add_own(
+          subject, fmt::format("Replace {} in the member list.", old),
+          {model::Verb::kMemberReplace, {to_hex(entry->id), peer_urls_of(subject), "--no-wait"}},
+          kRemovalIsFinal);
     else if (!is_expected && !adds_itself)
       add_own(subject, fmt::format("Add {} to the member list.", subject.name()),
-              add_command(subject) + " --no-wait",
+              {model::Verb::kMemberAdd, {subject.name(), peer_urls_of(subject), "--no-wait"}},
               "Remove the new member with `etcd-monitor member remove`.");
     add_empty_start(steps_, subject);
     if ((is_expected && !entry->learner) || adds_itself) return;
@@ -83,7 +83,8 @@ class JoinPlan {
     steps_.push_back(declare(
         Action::kChangeMembers, subject,
         {.text = fmt::format("Wait until {} has caught up, and make it a voter.", subject.name()),
-         .command = situation_.own_command(add_command(subject), reached)}));
+         .command = situation_.own_command(
+             {model::Verb::kMemberAdd, {subject.name(), peer_urls_of(subject)}}, reached)}));
   }
 
   // A pod restarts at any moment. With the new settings and no entry in the member list, it fails
@@ -106,12 +107,11 @@ class JoinPlan {
     if (!subject.has_data().is_no() || steps_.size() > before) add_set_aside(steps_, subject);
   }
 
-  static std::string add_command(const Subject& subject) {
-    return fmt::format("member add {} --peer-urls={}", shell_word(subject.name()),
-                       shell_word(subject.peer_url()));
+  static model::Argument peer_urls_of(const Subject& subject) {
+    return model::flag("peer-urls", subject.peer_url());
   }
 
-  void add_own(const Subject& subject, std::string text, const std::string& command,
+  void add_own(const Subject& subject, std::string text, const model::Command& command,
                std::string undo) {
     steps_.push_back(declare(Action::kChangeMembers, subject,
                              {.text = std::move(text),
@@ -128,12 +128,16 @@ class JoinPlan {
 
 std::string restore_command(const Situation& situation, const Subject& subject,
                             std::string_view source, const PeerList& members = {}) {
-  auto command = fmt::format("backup restore-plan{}{}", source.empty() ? "" : " ", source);
-  if (!subject.run_by().name.empty())
-    command += fmt::format(" --distribution={}", subject.run_by().name);
-  if (!members.empty()) command += " --initial-cluster=" + shell_word(to_text(members));
-  if (!situation.run_with().empty()) command += " --run-with=" + shell_word(situation.run_with());
-  return situation.own_command(command + " --scripts=restore");
+  model::Arguments arguments;
+  if (!source.empty()) arguments.push_back(model::shell_text(std::string(source)));
+  const auto add = [&arguments](std::string_view flag, std::string value) {
+    if (!value.empty()) arguments.push_back(model::flag(flag, std::move(value)));
+  };
+  add("distribution", std::string(subject.run_by().name));
+  add("initial-cluster", to_text(members));
+  add("run-with", situation.run_with());
+  add("scripts", "restore");
+  return situation.own_command({model::Verb::kRestorePlan, std::move(arguments)});
 }
 
 void add_restore(Steps& steps, const Subject& subject, std::string text, std::string plan) {
@@ -240,15 +244,15 @@ std::optional<FixStep> mention_of_replacement(const Situation& situation, const 
   const auto* const entry =
       keeper == nullptr ? nullptr : entry_of(gone, keeper->answered_members());
   if (entry == nullptr || entry->name.empty()) return {};
-  const auto command = [&](std::string_view verb) {
-    return situation.own_command(fmt::format("member {} {}", verb, to_hex(entry->id)), keeper);
+  const auto command = [&](model::Verb verb) {
+    return situation.own_command({verb, {to_hex(entry->id)}}, keeper);
   };
   const auto rejoin = keeper->run_by().rejoin;
   const auto way_out =
       rejoin.empty()
           ? fmt::format("replace it. If the new host has another address, add --peer-urls to `{}`",
-                        command("replace"))
-          : fmt::format("remove it with `{}`. {}", command("remove"), rejoin);
+                        command(model::Verb::kMemberReplace))
+          : fmt::format("remove it with `{}`. {}", command(model::Verb::kMemberRemove), rejoin);
   return FixStep{.text = fmt::format("Only if {} is lost for good, {}", gone.name(), way_out)};
 }
 
@@ -323,9 +327,10 @@ Fix get_data_back(const Situation& situation, const Subject& subject, Remains re
           "`etcd-monitor backup restore-plan --at=latest` uses the newest data of a "
           "surviving member or a backup."};
   return {
-      fmt::format("Do not move or change the data of {}: no quorum of its cluster has answered, "
-                  "so there may be no better copy.",
-                  subject.name()),
+      {"wait for a quorum",
+       fmt::format("Do not move or change the data of {}: no quorum of its cluster has answered, "
+                   "so there may be no better copy.",
+                   subject.name())},
       {ask_members(situation), mention_of_lost_hosts(situation).value_or(restore)}};
 }
 
@@ -384,10 +389,11 @@ Fix save_both(const Situation& situation, const Subject& subject, const Subject&
       holders.push_back(&each);
   }
   Fix fix{
-      fmt::format("Do not start {0}, and do not move any data: the cluster of {1} may lack writes "
-                  "that only {0} "
-                  "{2}. Save both, and decide which keys you need.",
-                  names_of(holders), keeper.name(), holders.size() == 1 ? "has" : "have")};
+      {"save both",
+       fmt::format("Do not start {0}, and do not move any data: the cluster of {1} may lack writes "
+                   "that only {0} "
+                   "{2}. Save both, and decide which keys you need.",
+                   names_of(holders), keeper.name(), holders.size() == 1 ? "has" : "have")}};
   fix.steps.push_back(
       save_keys(situation, keeper, "Save the keys that the cluster has now.", "present-keys"));
   add_copies(fix.steps, situation, holders);
@@ -438,8 +444,8 @@ std::optional<FixStep> mention_of_lost_hosts(const Situation& situation) {
 
 FixStep update_peer_url(const Situation& situation, const Subject& subject, MemberId id,
                         const std::string& url) {
-  const auto command =
-      fmt::format("ctl member update {} --peer-urls={}", to_hex(id), shell_word(url));
+  const model::Command command{model::Verb::kCtlMemberUpdate,
+                               {to_hex(id), model::flag("peer-urls", url)}};
   const auto members = situation.census_for(subject).members;
   const auto old = std::ranges::find(members, id, &model::MemberEntry::id);
   const bool is_known = old != members.end() && !old->peer_urls.empty();
@@ -461,10 +467,11 @@ Fix join_cluster(const Situation& situation, const Subjects& joining, const Subj
   const auto holds = keys == 0 && keeper.has_keys().is_yes() ? " has keys in its v2 store"
                      : keys ? fmt::format(" has {} {}", *keys, *keys == 1 ? "key" : "keys")
                             : " works";
-  return {fmt::format("The cluster of {}{}. Let {} join it with {}.", keeper.name(), holds,
-                      names_of(joining),
-                      joining.size() == 1 ? "an empty data directory"
-                                          : "empty data directories, one at a time"),
+  return {{"join " + keeper.name(),
+           fmt::format("The cluster of {}{}. Let {} join it with {}.", keeper.name(), holds,
+                       names_of(joining),
+                       joining.size() == 1 ? "an empty data directory"
+                                           : "empty data directories, one at a time")},
           JoinPlan(situation, keeper).steps_for(joining)};
 }
 

@@ -38,7 +38,7 @@ FixStep ask_with_credentials(const Situation& situation, const Subjects& rejecti
   for (const auto& each : situation.subjects())
     if (each.site().client.url.starts_with("https")) endpoints.push_back(each.site().client.url);
   return {.text = fmt::format("Ask {} with the certificate of this host.", names_of(rejecting)),
-          .command = situation.own_command("check --hosts", endpoints) + flags};
+          .command = situation.own_command({model::Verb::kCheckHosts, {}, endpoints}) + flags};
 }
 
 }  // namespace
@@ -48,7 +48,7 @@ FixStep ask_members(const Situation& situation) {
     return {.text =
                 "Let the cluster and its hosts decide, with the client URLs of all members in "
                 "--endpoints. This only reads, and prints the commands.",
-            .command = situation.own_command("check --hosts")};
+            .command = situation.own_command({model::Verb::kCheckHosts})};
   }
   const auto unasked = situation.unasked();
   auto rejecting = unasked;
@@ -72,8 +72,10 @@ FixStep ask_members(const Situation& situation) {
                 "its clients. If it has, run this check again with their URLs in --endpoints."};
   }
   if (std::ranges::any_of(situation.subjects(), &Subject::is_serving))
-    return {.text = "Check that the members that serve have your keys.",
-            .command = situation.own_command("ctl get '' --from-key --keys-only --limit=20")};
+    return {
+        .text = "Check that the members that serve have your keys.",
+        .command = situation.own_command(
+            {model::Verb::kCtlGet, {"", "--from-key", "--keys-only", model::flag("limit", "20")}})};
   return {.text = "Bring the other members back first, and run this check again."};
 }
 

@@ -183,8 +183,8 @@ std::optional<Fix> withhold(const Situation& situation, const Fix& fix) {
       if (need.action != step.action || subject == nullptr) continue;
       const auto fact = need.holds(situation, *subject);
       if (fact.is_yes()) continue;
-      Fix instead{fmt::format(fmt::runtime(fact.is_no() ? need.if_false : need.if_unknown),
-                              subject->name()),
+      const auto unmet = fact.is_no() ? need.if_false : need.if_unknown;
+      Fix instead{{unmet, fmt::format(fmt::runtime(unmet), subject->name())},
                   {inquire(situation, *subject, need.inquiry)}};
       const bool is_indirect =
           fact.is_no() && fact.source() != Source::kAnswer && need.inquiry != Inquiry::kMembers;

@@ -113,9 +113,11 @@ FixStep by_hand(FixStep step) {
 // `snapshot save` overwrites its file, so the name has the time at which the command is run.
 FixStep save_keys(const Situation& situation, const Subject& subject, std::string text,
                   std::string_view stem) {
-  return {.text = std::move(text),
-          .command = situation.own_command(fmt::format("ctl snapshot save {}-$(date +%s).db", stem),
-                                           std::vector{subject.site().client.url})};
+  return {
+      .text = std::move(text),
+      .command = situation.own_command({model::Verb::kCtlSnapshotSave,
+                                        {model::shell_text(fmt::format("{}-$(date +%s).db", stem))},
+                                        {subject.site().client.url}})};
 }
 
 // Later steps name the file, so its name has the time of the check.

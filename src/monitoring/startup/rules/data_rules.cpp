@@ -141,7 +141,8 @@ MaybeFinding removed(const Situation& situation, const Subject& subject) {
                         "Bitnami's chart has removed the member.",
                         subject.name())
           : fmt::format("{} was removed from the cluster, and still starts with its old ID.",
-                        subject.name()));
+                        subject.name()),
+      has_unknown_id ? "unknown ID" : "");
   finding.fix = get_data_back(situation, subject, Remains::kNothing);
   const auto* const keeper = situation.quorum_for(subject);
   if (keeper != nullptr && situation.has_unshared_writes(subject, *keeper).is_yes()) {
@@ -237,7 +238,8 @@ StartFinding added_with_other_url(const Situation& situation, const Subject& sub
   const auto& listed = entry.peer_urls.front();
   auto finding = finding_for(subject, "added-with-other-url",
                              fmt::format("{} has the peer URL {}, but was added with {}.",
-                                         subject.name(), subject.peer_url(), listed));
+                                         subject.name(), subject.peer_url(), listed),
+                             subject.peer_url() + ' ' + listed);
   std::vector fixes{change_host("Correct the member list. Do not add the member again.", subject,
                                 update_peer_url(situation, subject, entry.id, subject.peer_url()))};
   fixes.front().mention = "When the cluster has a quorum, correct the URL in the member list.";
@@ -293,8 +295,8 @@ MaybeFinding not_as_listed(const Situation& situation, const Subject& subject) {
 StartFinding missing_pod(const Subject& subject) {
   const bool is_ordered = subject.report().policy == "OrderedReady";
   if (subject.run_by().name == "docker" || !is_ordered) {
-    auto finding =
-        finding_for(subject, "stopped", fmt::format("{} has no container.", subject.name()));
+    auto finding = finding_for(subject, "stopped",
+                               fmt::format("{} has no container.", subject.name()), "no container");
     finding.evidence.push_back({fmt::format("{} was not found.", subject.site().host)});
     if (subject.run_by().name == "docker") finding.fix = start_as_it_is(subject);
     finding.fix.summary =
@@ -329,7 +331,8 @@ MaybeFinding volume_not_mounted(const Situation& situation, const Subject& subje
   if (!subject.is_mounted().is_no() || (may_have_data && !subject.is_serving())) return {};
   auto finding = finding_for(subject, "volume-not-mounted",
                              fmt::format("The volume {} for the data of {} is not mounted.",
-                                         report.unmounted, subject.name()));
+                                         report.unmounted, subject.name()),
+                             report.unmounted);
   const auto table = report.mount_unit.empty() ? "/etc/fstab" : report.mount_unit;
   finding.evidence.push_back({fmt::format("{} has {}.", table, report.unmounted)});
   if (subject.is_serving() && subject.site().client.keys) {
@@ -366,7 +369,8 @@ StartFinding wrong_data_dir(const Situation& situation, const Subject& subject) 
           ? fmt::format("{} has started with an empty volume, but the older volume {} has data.",
                         subject.name(), report.other_data.front())
           : fmt::format("{} uses the data directory {}, but its data is in {}.", subject.name(),
-                        report.data, report.other_data.front()));
+                        report.data, report.other_data.front()),
+      members.size() > 1 ? "" : report.other_data.front());
   for (const auto& each : report.other_data) {
     finding.evidence.push_back(
         {fmt::format("{} has a write-ahead log, and a database with the peer URL of {}.", each,
@@ -406,10 +410,13 @@ StartFinding without_data(const Situation& situation, const Subject& subject) {
       {get_data_back(situation, subject,
                      report.has_db_members.is_yes() ? Remains::kDatabase : Remains::kNothing)});
   if (!report.wal_dir.empty() && report.db_bytes) {
-    finding.fix.summary = fmt::format(
-        "If --wal-dir is new and the old log is still in {}/member/wal, remove that setting "
-        "instead. {}",
-        report.data, finding.fix.summary);
+    auto& summary = finding.fix.summary;
+    summary = {
+        "or remove --wal-dir " + summary.key,
+        fmt::format(
+            "If --wal-dir is new and the old log is still in {}/member/wal, remove that setting "
+            "instead. {}",
+            report.data, summary.text)};
   } else if (report.has_volume.is_no()) {
     finding.evidence.push_back(
         {"Its data directory is not on a persistent volume, so it is lost with each new "
@@ -418,8 +425,10 @@ StartFinding without_data(const Situation& situation, const Subject& subject) {
   } else if (!(has_quorum && subject.has_other_data().is_yes()) &&
              (!subject.run_by().has_shell ||
               !both(subject.is_mounted(), subject.has_other_data().negated()).is_yes())) {
-    finding.fix.summary = "If it only has the wrong volume or --data-dir, correct that instead. " +
-                          finding.fix.summary;
+    auto& summary = finding.fix.summary;
+    summary = {
+        "or correct the volume " + summary.key,
+        "If it only has the wrong volume or --data-dir, correct that instead. " + summary.text};
   }
   return finding;
 }
@@ -483,7 +492,8 @@ MaybeFinding find_idle_cause(const Situation& situation, const Subject& subject)
   }
   auto finding = finding_for(
       subject, stopped,
-      fmt::format("{} {}.", subject.name(), is_new ? "has not been started" : "is stopped"));
+      fmt::format("{} {}.", subject.name(), is_new ? "has not been started" : "is stopped"),
+      is_new ? "new" : "stopped");
   const auto ending = subject.start().ending;
   finding.evidence.push_back(
       {is_new                         ? "It has no process, no log and no data."

@@ -48,7 +48,8 @@ MaybeFinding port_in_use(const Situation& /*situation*/, const Subject& subject)
   if (!kBind.find(subject.start().failure, address)) return {};
   auto finding = finding_for(
       subject, "port-in-use",
-      fmt::format("Another process listens on {}, which {} needs.", address, subject.name()));
+      fmt::format("Another process listens on {}, which {} needs.", address, subject.name()),
+      std::string(address));
   const auto port = port_in(address);
   auto step = step_for(subject, "Find that process, and stop it or give it another port.");
   if (subject.run_by().has_shell)
@@ -71,7 +72,8 @@ MaybeFinding locked_database(const Situation& /*situation*/, const Subject& subj
   auto finding = finding_for(
       subject, "database-locked",
       fmt::format("{} waits for its database, which another process {}.", subject.name(),
-                  locks.empty() ? "has locked or which opens very slowly" : "has locked"));
+                  locks.empty() ? "has locked or which opens very slowly" : "has locked"),
+      locks.empty() ? "may be slow" : "");
   finding.evidence.push_back(
       subject.quote("db file is flocked by another process, or taking too long"));
   finding.fix = {
@@ -232,7 +234,8 @@ MaybeFinding no_permission(const Situation& situation, const Subject& subject) {
   auto finding = finding_for(
       subject, is_data ? "data-not-writable" : "file-not-readable",
       is_data ? fmt::format("{} may not write to its data directory {}.", subject.name(), path)
-              : fmt::format("{} may not read {}.", subject.name(), path));
+              : fmt::format("{} may not read {}.", subject.name(), path),
+      path);
   const auto& report = subject.report();
   if (!report.user.empty())
     finding.evidence.push_back({fmt::format("etcd runs as the user {}.", report.user)});
@@ -273,7 +276,7 @@ MaybeFinding missing_file(const Situation& /*situation*/, const Subject& subject
     return {};
   auto finding =
       finding_for(subject, "file-missing",
-                  fmt::format("{} needs {}, which does not exist.", subject.name(), path));
+                  fmt::format("{} needs {}, which does not exist.", subject.name(), path), path);
   std::string setting = "the setting that names it";
   for (const auto name : etcdlog::printable_settings())
     if (subject.setting(name) == path) setting = fmt::format("--{}", name);
@@ -510,7 +513,8 @@ MaybeFinding disk_full(const Situation& situation, const Subject& subject) {
   if (!has_logged && !(is_serving && is_full)) return {};
   auto finding = finding_for(subject, "disk-full",
                              fmt::format("The disk of {} {} full.", subject.name(),
-                                         is_serving && !is_full ? "has been" : "is"));
+                                         is_serving && !is_full ? "has been" : "is"),
+                             is_serving && !is_full ? "over" : "");
   if (is_serving && has_logged) finding.evidence.push_back(subject.quote(start.last_error));
   if (report.free_bytes)
     finding.evidence.push_back(

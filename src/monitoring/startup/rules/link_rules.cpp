@@ -33,7 +33,7 @@ struct Link {
 struct LinkCause {
   std::string_view cause;
   std::string_view headline;  ///< {} stands for the names of the members that are not reached
-  std::string summary;
+  Summary summary;
   Steps steps{};
   std::string outcome{};
 };

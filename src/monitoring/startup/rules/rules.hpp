@@ -15,7 +15,8 @@ using etcdlog::Pattern;
 using MaybeFinding = std::optional<StartFinding>;
 
 /// With the member's failure as its first evidence, if it has one.
-StartFinding finding_for(const Subject& subject, std::string_view cause, std::string headline);
+StartFinding finding_for(const Subject& subject, std::string_view cause, std::string headline,
+                         std::string particulars = {});
 
 /// The cluster that serves would overwrite its data, so no other cause may lead to its start.
 MaybeFinding find_only_copy(const Situation& situation, const Subject& subject);

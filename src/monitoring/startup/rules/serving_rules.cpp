@@ -155,7 +155,7 @@ MaybeFinding differs_from_others(const Situation& situation, const Subject& subj
       {.text = "List the keys that differ. If the majority has the right ones, replace the other "
                "members. Otherwise restore the right snapshot with `etcd-monitor backup "
                "restore-plan FILE`.",
-       .command = situation.own_command("ctl diff --cluster", &subject)});
+       .command = situation.own_command({model::Verb::kCtlDiff, {"--cluster"}}, &subject)});
   return finding;
 }
 

@@ -20,7 +20,8 @@ MaybeFinding unknown_flag(const Situation& /*situation*/, const Subject& subject
   if (!kFlag.find(subject.start().failure, flag)) return {};
   auto finding = finding_for(
       subject, "unknown-flag",
-      fmt::format("This version of etcd has no flag --{}, so {} exits.", flag, subject.name()));
+      fmt::format("This version of etcd has no flag --{}, so {} exits.", flag, subject.name()),
+      flag);
   const auto* const hint =
       flag.starts_with("experimental-")
           ? " `etcd --help` shows whether it has a new name or has become a feature gate."
@@ -33,8 +34,9 @@ MaybeFinding invalid_value(const Situation& /*situation*/, const Subject& subjec
   static const Pattern kValue(R"(invalid (?:boolean )?value .* for (?:flag )?(ETCD_\w+|-[-\w]+))");
   std::string name;
   if (!kValue.find(subject.start().failure, name)) return {};
-  auto finding = finding_for(subject, "invalid-value",
-                             fmt::format("{} has an invalid value for {}.", subject.name(), name));
+  auto finding =
+      finding_for(subject, "invalid-value",
+                  fmt::format("{} has an invalid value for {}.", subject.name(), name), name);
   finding.fix = change_host(
       "Correct the value. Sizes are plain numbers of bytes, and `etcd --help` has the other "
       "formats.",
@@ -49,7 +51,7 @@ MaybeFinding flag_and_variable(const Situation& /*situation*/, const Subject& su
   if (!kVariable.find(subject.start().failure, name)) return {};
   auto finding = finding_for(
       subject, "flag-and-variable",
-      fmt::format("{} has both {} and its flag, which etcd refuses.", subject.name(), name));
+      fmt::format("{} has both {} and its flag, which etcd refuses.", subject.name(), name), name);
   finding.fix =
       change_host("Keep only one of them.", subject,
                   step_for(subject, fmt::format("Remove {} or its flag from the settings of {}.",
@@ -88,7 +90,8 @@ MaybeFinding skipped_version(const Situation& situation, const Subject& subject)
     auto finding =
         finding_for(subject, "version-skipped",
                     fmt::format("{} runs etcd {}, but {} runs {}.", subject.name(),
-                                subject.start().version, other.name(), other.start().version));
+                                subject.start().version, other.name(), other.start().version),
+                    subject.start().version);
     finding.fix = change_host(
         "Keep the data, and upgrade all members one minor version at a time.", subject,
         step_for(subject, fmt::format("Install etcd 3.{} on {} again.", minor, subject.name())));
@@ -108,7 +111,8 @@ MaybeFinding downgrade(const Situation& /*situation*/, const Subject& subject) {
   auto finding =
       finding_for(subject, "version-too-old",
                   fmt::format("{} runs {}, but its data is from etcd {}.", subject.name(),
-                              version.empty() ? "an older etcd" : "etcd " + version, needed));
+                              version.empty() ? "an older etcd" : "etcd " + version, needed),
+                  version + ' ' + needed);
   finding.fix = change_host(
       "Keep the data, and run the newer version. A downgrade requires `etcdctl downgrade enable` "
       "while that runs.",
@@ -142,7 +146,7 @@ MaybeFinding equal_names(const Situation& /*situation*/, const Subject& subject)
   }
   auto finding = finding_for(
       subject, "equal-names",
-      fmt::format("Several members have the name {}, so etcd takes them for one.", name));
+      fmt::format("Several members have the name {}, so etcd takes them for one.", name), name);
   finding.fix =
       change_settings("Give each member a name of its own, and all of them the same list.", subject,
                       {{"name", new_name}, {"initial-cluster", to_text(list)}});
@@ -189,7 +193,8 @@ MaybeFinding peer_url_differs(const Situation& /*situation*/, const Subject& sub
   auto finding =
       finding_for(subject, "peer-url-differs",
                   fmt::format("{} advertises the peer URL {}, but --initial-cluster has {} for it.",
-                              subject.name(), advertised, listed->url));
+                              subject.name(), advertised, listed->url),
+                  advertised + ' ' + listed->url);
   const bool is_of_another = std::ranges::count(list, advertised, &ListedPeer::url) > 0;
   if (!is_of_another && is_own_url(subject, advertised) && !is_own_url(subject, listed->url)) {
     listed->url = advertised;
@@ -268,9 +273,9 @@ Fix move_member(const Situation& situation, const Subject& subject, const std::s
     const auto clients = with_address(subject, {"advertise-client-urls"}, old, now);
     if (is_alone && !clients.empty()) {
       update.command =
-          situation.own_command(fmt::format("ctl member update {} --peer-urls={}", to_hex(id),
-                                            shell_word(url.front().second)),
-                                split_urls(clients.front().second));
+          situation.own_command({model::Verb::kCtlMemberUpdate,
+                                 {to_hex(id), model::flag("peer-urls", url.front().second)},
+                                 split_urls(clients.front().second)});
     }
     fix.steps.push_back(std::move(update));
   }
@@ -292,7 +297,8 @@ MaybeFinding foreign_address(const Situation& situation, const Subject& subject)
   if (std::ranges::count(addresses, old) > 0) {
     auto finding = finding_for(
         subject, "address-came-late",
-        fmt::format("{} was started before its host had the address {}.", subject.name(), old));
+        fmt::format("{} was started before its host had the address {}.", subject.name(), old),
+        old);
     finding.fix = change_settings(
         "The host has it now. To prevent this, start etcd after network-online.target.", subject,
         {});
@@ -300,7 +306,8 @@ MaybeFinding foreign_address(const Situation& situation, const Subject& subject)
   }
   auto finding = finding_for(
       subject, "address-not-on-host",
-      fmt::format("{} is to listen on {}, which its host does not have.", subject.name(), old));
+      fmt::format("{} is to listen on {}, which its host does not have.", subject.name(), old),
+      old);
   if (!addresses.empty())
     finding.evidence.push_back({fmt::format("The host has {}.", fmt::join(addresses, ", "))});
   // If we have reached the host at that address, something translates it, as for a cloud's public
@@ -321,6 +328,7 @@ MaybeFinding foreign_address(const Situation& situation, const Subject& subject)
                                             "still reach it at its advertised URLs, such as {}.",
                                             subject.peer_url()),
                                 subject, settings);
+  finding.fix.summary.key = "listen on all addresses";
   return finding;
 }
 

@@ -102,7 +102,7 @@ inline Site rejected_new_site(int number, std::string_view token) {
 inline std::string text_of_findings(const StartDiagnosis& diagnosis, bool with_outcome = false) {
   std::string text;
   for (const auto& finding : diagnosis.findings) {
-    text += fmt::format("{}: {} {}\n", finding.cause, finding.headline, finding.fix.summary);
+    text += fmt::format("{}: {} {}\n", finding.cause, finding.headline, finding.fix.summary.text);
     for (const auto& step : finding.fix.steps) {
       text += fmt::format("{}: {} {}\n", step.host, step.text, step.command);
       for (const auto& setting : step.settings) text += setting.line + "\n";
@@ -113,8 +113,11 @@ inline std::string text_of_findings(const StartDiagnosis& diagnosis, bool with_o
 }
 
 inline StartFacts facts_of(std::vector<Site> sites, std::string_view run_by = "systemd") {
-  const auto run = [](std::string_view command, std::span<const std::string> endpoints) {
-    return fmt::format("etcd-monitor {} [{}]", command, fmt::join(endpoints, ","));
+  const auto run = [](const model::Command& command) {
+    const auto& verb = definition_of(command.verb);
+    return fmt::format("etcd-monitor {}{}{} [{}]",
+                       verb.family == model::CommandFamily::kCtl ? "ctl " : "", verb.words,
+                       to_text(command.arguments), fmt::join(command.endpoints, ","));
   };
   return {std::move(sites), &distribution::find(run_by), true, {run}};
 }

@@ -9,7 +9,7 @@
 #include <fmt/ranges.h>
 
 #include "alert/rules/about_monitor.hpp"
-#include "alert/words/advice/own_command.hpp"
+#include "alert/words/command/own_command.hpp"
 #include "api/api_server.hpp"
 #include "app/daemon/backups.hpp"
 #include "app/daemon/benchmarks.hpp"

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "alert/rules/reported.hpp"
-#include "alert/words/advice/own_command.hpp"
+#include "alert/words/command/step.hpp"
 #include "app/daemon/backups.hpp"
 #include "app/daemon/cluster_access.hpp"
 #include "app/daemon/event_publisher.hpp"
@@ -56,15 +56,17 @@ bool Deletions::start_backup(const std::string& cluster, backup::Reason reason) 
   return parts_.backups.save_deletion(cluster, reason);
 }
 
-model::Advice Deletions::ctl(const std::string& cluster, const std::string& arguments) const {
+model::Advice Deletions::ctl(const std::string& cluster, model::Command command) const {
   const auto* const monitor = parts_.clusters.find(cluster);
   if (monitor == nullptr) return {};
   const auto& access = monitor->access();
-  return {.text = access.has_root_login
-                      ? ""
-                      : "This needs the root role, so the command asks for the password of root.",
-          .host = alert::own_command_host(access),
-          .command = alert::own_command(access, "ctl " + arguments)};
+  return alert::to_advice(
+      {.instruction =
+           access.has_root_login
+               ? ""
+               : "This needs the root role, so the command asks for the password of root.",
+       .commands = {std::move(command)}},
+      access);
 }
 
 void Deletions::publish(const model::Event& event) {

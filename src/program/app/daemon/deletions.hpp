@@ -42,7 +42,7 @@ class Deletions final : private recovery::DeletionHost {
   recovery::BackupState backups(const std::string& cluster) const override;
   void store_changes(const std::string& cluster) override;
   bool start_backup(const std::string& cluster, backup::Reason reason) override;
-  model::Advice ctl(const std::string& cluster, const std::string& arguments) const override;
+  model::Advice ctl(const std::string& cluster, model::Command command) const override;
   void publish(const model::Event& event) override;
   void set_findings(const std::string& cluster, std::string_view rule,
                     std::vector<alert::Finding> findings) override;

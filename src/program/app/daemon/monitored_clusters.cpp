@@ -6,7 +6,7 @@
 
 #include "alert/cause/facts.hpp"
 #include "alert/rules/about_monitor.hpp"
-#include "alert/words/advice/own_command.hpp"
+#include "alert/words/command/own_command.hpp"
 #include "app/cluster_options.hpp"
 #include "app/daemon/overload.hpp"
 #include "app/notifications.hpp"

@@ -7,8 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "base/shell_word.hpp"
-#include "os/machine.hpp"
+#include "alert/words/command/step.hpp"
 
 namespace etcdmon::app {
 
@@ -31,28 +30,28 @@ const repair::Plan* find_failure(const repair::Memory& memory) {
   return failed ? &*last : nullptr;
 }
 
-model::Advice look_at_repairs(std::string text, std::string_view subcommand,
-                              const std::string& cluster) {
-  return {.text = std::move(text),
-          .host = os::host_name(),
-          .command =
-              fmt::format("etcd-monitor repair {} --cluster={}", subcommand, shell_word(cluster)),
-          .touches = "nothing"};
+model::Advice look_at_repairs(std::string text, model::Verb verb, const alert::EtcdAccess& access) {
+  return alert::to_advice({.instruction = std::move(text),
+                           .commands = {{verb, {model::flag("cluster", access.cluster)}}},
+                           .touches = "nothing"},
+                          access);
 }
 
-model::Advice approve_repair(std::string text, const repair::Plan& plan) {
-  return {.text = std::move(text),
-          .host = os::host_name(),
-          .command = fmt::format("etcd-monitor repair approve {}", plan.id),
-          .touches = "one member at a time"};
+model::Advice approve_repair(std::string text, model::Arguments arguments,
+                             const alert::EtcdAccess& access) {
+  return alert::to_advice({.instruction = std::move(text),
+                           .commands = {{model::Verb::kRepairApprove, std::move(arguments)}},
+                           .touches = "one member at a time"},
+                          access);
 }
 
 }  // namespace
 
-std::vector<alert::Finding> blocked_findings(const std::string& cluster,
+std::vector<alert::Finding> blocked_findings(const alert::EtcdAccess& access,
                                              const repair::Readiness& readiness) {
   const auto& warning = readiness.warning;
   if (!warning) return {};
+  const auto& cluster = access.cluster;
   const auto& [reason, text] = warning->obstacle;
   return {{.subject = cluster,
            .summary =
@@ -61,10 +60,11 @@ std::vector<alert::Finding> blocked_findings(const std::string& cluster,
                    : fmt::format("The monitor needs approval to repair a full database on {}: {}.",
                                  cluster, text),
            .detail = {},
-           .next = look_at_repairs(std::string(definition_of(reason).fix), "plan", cluster)}};
+           .next = look_at_repairs(std::string(definition_of(reason).fix), model::Verb::kRepairPlan,
+                                   access)}};
 }
 
-model::Advice recovery_advice(const std::string& cluster,
+model::Advice recovery_advice(const alert::EtcdAccess& access,
                               const repair::RemediationSettings& settings,
                               const repair::Memory& memory, const repair::Readiness& readiness) {
   using repair::Wait;
@@ -81,34 +81,35 @@ model::Advice recovery_advice(const std::string& cluster,
                     runs
                         ? "The monitor is repairing the database."
                         : "The monitor will repair the database as soon as all members are ready."),
-        "list", cluster);
+        model::Verb::kRepairList, access);
   if (wait->reason == Wait::kApproval && plan != nullptr && !runs)
     return approve_repair(
         "Approve the repair. It discards old revisions, defragments where that frees "
         "space, and disarms the alarm.",
-        *plan);
+        {plan->id, model::flag("cluster", access.cluster)}, access);
   auto text = fmt::format("The monitor's repair is waiting: {}.", wait->text);
   if (const auto fix = definition_of(wait->reason).fix; !fix.empty())
     text += fmt::format(" {}", fix);
   // Manual steps could overlap with those of a repair that is about to continue.
   if (runs || wait->reason == Wait::kApproval || wait->reason == Wait::kOtherMonitor ||
       wait->reason == Wait::kOtherWork)
-    return look_at_repairs(std::move(text), "list", cluster);
+    return look_at_repairs(std::move(text), model::Verb::kRepairList, access);
   return {.text = std::move(text)};
 }
 
-std::vector<alert::Finding> proposal_findings(const std::string& cluster, repair::Mode mode,
+std::vector<alert::Finding> proposal_findings(const alert::EtcdAccess& access, repair::Mode mode,
                                               const repair::Memory& memory,
                                               const std::vector<std::string>& next_steps, Now now) {
   const auto& current = memory.current;
   if (!is_active(mode) || !current || current->state != repair::Plan::State::kProposed) return {};
+  const auto& cluster = access.cluster;
   return {
       {.subject = cluster,
        .summary =
            fmt::format("A repair of {} is waiting for your approval. {}", cluster, current->reason),
        .detail = next_steps.empty() ? "" : fmt::format("Steps: {}.", fmt::join(next_steps, ", ")),
        .since = now.steady - (now.wall - current->created),
-       .next = approve_repair("Approve or reject the repair.", *current)}};
+       .next = approve_repair("Approve or reject the repair.", {current->id}, access)}};
 }
 
 std::vector<alert::Finding> failure_findings(const std::string& cluster, repair::Mode mode,

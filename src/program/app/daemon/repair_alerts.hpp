@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "alert/rules/rule_input.hpp"
+#include "alert/words/command/access.hpp"
 #include "model/advice.hpp"
 #include "repair/plan.hpp"
 #include "repair/readiness.hpp"
@@ -13,16 +14,16 @@
 namespace etcdmon::app {
 
 /// RepairBlocked: one finding while an enabled repair could not run.
-std::vector<alert::Finding> blocked_findings(const std::string& cluster,
+std::vector<alert::Finding> blocked_findings(const alert::EtcdAccess& access,
                                              const repair::Readiness& readiness);
 
 /// What the monitor does about a full database: see alert::Filling::repair.
-model::Advice recovery_advice(const std::string& cluster,
+model::Advice recovery_advice(const alert::EtcdAccess& access,
                               const repair::RemediationSettings& settings,
                               const repair::Memory& memory, const repair::Readiness& readiness);
 
 /// RepairProposed: one finding while a repair waits for an approval.
-std::vector<alert::Finding> proposal_findings(const std::string& cluster, repair::Mode mode,
+std::vector<alert::Finding> proposal_findings(const alert::EtcdAccess& access, repair::Mode mode,
                                               const repair::Memory& memory,
                                               const std::vector<std::string>& next_steps, Now now);
 

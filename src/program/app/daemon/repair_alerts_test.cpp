@@ -37,9 +37,10 @@ TEST(RepairAlerts, ReportAFailureUntilARepairSucceeds) {
 
 TEST(RepairAlerts, NameWhatBlocksARepairAndItsFix) {
   using repair::Wait;
-  EXPECT_TRUE(blocked_findings("prod", {}).empty());
+  EXPECT_TRUE(blocked_findings({.cluster = "prod"}, {}).empty());
   const auto finding = [](Wait reason) {
-    return blocked_findings("prod", {.warning = repair::Warning{.obstacle = {reason, "it is so"}}})
+    return blocked_findings({.cluster = "prod"},
+                            {.warning = repair::Warning{.obstacle = {reason, "it is so"}}})
         .at(0);
   };
   EXPECT_EQ(finding(Wait::kNoAccess).summary, "The monitor cannot repair prod: it is so.");
@@ -69,7 +70,8 @@ TEST(RepairAlerts, SayWhatTheMonitorDoesAboutAFullDatabase) {
        ""},
       {kAuto, Plan::State::kRunning, Wait::kNoRoom, "The monitor's repair is waiting", kList},
       {kAuto, Plan::State::kProposed, Wait::kApproval,
-       "Approve the repair. It discards old revisions", "etcd-monitor repair approve 5f"},
+       "Approve the repair. It discards old revisions",
+       "etcd-monitor repair approve 5f --cluster=prod"},
   };
   for (const auto& row : table) {
     repair::RemediationSettings settings;
@@ -79,10 +81,10 @@ TEST(RepairAlerts, SayWhatTheMonitorDoesAboutAFullDatabase) {
       memory.current = Plan{.id = "5f", .kind = repair::Kind::kRecoverSpace, .state = *row.state};
     repair::Readiness readiness;
     if (row.wait) readiness.recovery_waits_for = repair::Obstacle{*row.wait, "it is so"};
-    const auto advice = recovery_advice("prod", settings, memory, readiness);
+    const auto advice = recovery_advice({.cluster = "prod"}, settings, memory, readiness);
     EXPECT_THAT(advice.text, testing::StartsWith(row.text));
     EXPECT_EQ(advice.command, row.command) << row.text;
-    EXPECT_EQ(proposal_findings("prod", row.mode, memory, {}, {}).size(),
+    EXPECT_EQ(proposal_findings({.cluster = "prod"}, row.mode, memory, {}, {}).size(),
               row.wait == Wait::kApproval ? 1U : 0U);
   }
 }

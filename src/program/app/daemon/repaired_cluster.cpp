@@ -278,14 +278,14 @@ void Repairs::Cluster::update_alerts(const repair::RemediationSettings& settings
   const auto mode = settings.mode;
   monitor->set_own_work(alert::OwnWork::kRepair,
                         memory.current && memory.current->state == repair::Plan::State::kRunning);
-  if (auto advice = recovery_advice(name_, settings, memory, readiness);
+  if (auto advice = recovery_advice(monitor->access(), settings, memory, readiness);
       advice != filling_.repair) {
     filling_.repair = std::move(advice);
     monitor->set_filling(filling_);
   }
-  monitor->set_findings(alert::kRepairBlocked, blocked_findings(name_, readiness));
+  monitor->set_findings(alert::kRepairBlocked, blocked_findings(monitor->access(), readiness));
   monitor->set_findings(alert::kRepairProposed,
-                        proposal_findings(name_, mode, memory, next_steps, now));
+                        proposal_findings(monitor->access(), mode, memory, next_steps, now));
   monitor->set_findings(alert::kRepairFailed, failure_findings(name_, mode, memory, now));
 }
 

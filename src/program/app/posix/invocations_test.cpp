@@ -130,7 +130,7 @@ TEST(PrintedCommands, HaveTheSettingsOfTheMonitorButNoSecret) {
         .enter = row.is_container ? "exec " : "",
         .invocations = std::make_shared<const alert::Invocations>(
             invocations_of(request, loaded, {"/srv", row.is_container}))};
-    EXPECT_EQ(alert::own_command(access, row.command), row.expected);
+    EXPECT_EQ(alert::own_command(access, model::parse_command(row.command)), row.expected);
   }
 }
 
@@ -140,8 +140,8 @@ TEST(PrintedCommands, OfTheServiceSayWhoRunsThemAndNeverRelyOnTheNameDefault) {
       .cluster = "default",
       .invocations = std::make_shared<const alert::Invocations>(
           invocations_of(request, load_settings(request), {.is_monitor = true}))};
-  EXPECT_EQ(alert::own_command(access, "check"), "etcd-monitor check " + kService);
-  EXPECT_EQ(alert::own_command_place(access), " as root on the monitor's host");
+  EXPECT_EQ(alert::own_command(access, {model::Verb::kCheck}), "etcd-monitor check " + kService);
+  EXPECT_EQ(access.invocations->place, " as root on the monitor's host");
 }
 
 TEST(PrintedCommands, OfCtlAskForRootIfTheMonitorHasOnlyAnOrdinaryUser) {
@@ -154,7 +154,7 @@ TEST(PrintedCommands, OfCtlAskForRootIfTheMonitorHasOnlyAnOrdinaryUser) {
       .has_root_login = false,
       .invocations = std::make_shared<const alert::Invocations>(
           invocations_of(request, load_settings(request), {"/srv", false}))};
-  EXPECT_EQ(alert::own_command(access, "ctl deletions"),
+  EXPECT_EQ(alert::own_command(access, {model::Verb::kCtlDeletions}),
             "etcd-monitor ctl --config=/plain --user=root deletions");
 }
 

@@ -38,7 +38,7 @@ std::string start_finding_text(const startup::StartFinding& finding) {
     text += fmt::format(
         "  {}\n",
         printable_line(logged_by.empty() ? fact : fmt::format("> {}: {}", logged_by, fact)));
-  text += fmt::format("  Next: {}\n", printable_line(finding.fix.summary));
+  text += fmt::format("  Next: {}\n", printable_line(finding.fix.summary.text));
   std::size_t number = 0;
   for (const auto& step : finding.fix.steps) text += fix_step_text(step, ++number);
   if (!finding.fix.outcome.empty())

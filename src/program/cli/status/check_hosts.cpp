@@ -40,9 +40,8 @@ startup::OwnCommands commands_like(const StartUp& start, const app::ClusterSetti
       .cluster = cluster.name,
       .invocations = std::make_shared<const alert::Invocations>(app::invocations_of(
           start.request, start.loaded, {std::filesystem::current_path(unknown).string()}))};
-  const auto run = [access](std::string_view command, std::span<const std::string> endpoints) {
-    return alert::own_command(access, command,
-                              alert::endpoints_flag({endpoints.begin(), endpoints.end()}));
+  const auto run = [access](const model::Command& command) {
+    return alert::own_command(access, command);
   };
   return {run, request.run_with, !cluster.tls.cert_file.empty()};
 }
@@ -149,8 +148,8 @@ std::string hosts_text(const std::string& cluster, const startup::StartDiagnosis
         "--distribution=statefulset or docker, and --host with the name of a pod or service.\n";
   // After a loss, the next step of a plain `check` would only be this command again.
   if (!diagnosis.findings.empty() && (facts.loss || facts.is_rolled_back)) return text;
-  return text +
-         fmt::format("\n{}:\n  {}\n", conclusion_of(diagnosis), facts.commands.run("check", {}));
+  return text + fmt::format("\n{}:\n  {}\n", conclusion_of(diagnosis),
+                            facts.commands.run({model::Verb::kCheck}));
 }
 
 json hosts_json(const std::string& cluster, const startup::StartDiagnosis& diagnosis) {

@@ -36,7 +36,7 @@ struct CheckScene : alert::Scene {
   CheckResult run() {
     auto rules = alert::default_rules(thresholds);
     for (auto& active : rules) active.tuning.enabled = active.rule->name != disabled;
-    alert::Engine engine("prod", rules);
+    alert::WordedEngine engine("prod", rules);
     app::SingleRun single(rules, now.steady);
     CheckResult result{.limits = given_limits(flags)};
     model::ClusterView view;

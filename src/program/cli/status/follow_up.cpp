@@ -41,26 +41,26 @@ std::string short_id(const openapi::Incident& incident, std::span<const openapi:
 }
 
 std::string command_with_settings(const alert::Invocations& invocations, const std::string& cluster,
-                                  std::string_view command) {
+                                  model::Verb verb) {
   return alert::own_command(
       {.cluster = cluster, .invocations = std::make_shared<const alert::Invocations>(invocations)},
-      command);
+      {verb});
 }
 
 // Empty: no member is known to need it, or the next step has it.
 std::string command_to_read_hosts(const model::ClusterView& view,
                                   const alert::Invocations& invocations) {
-  constexpr std::string_view kCommand = "check --hosts";
+  const auto words = definition_of(model::Verb::kCheckHosts).words;
   if (const auto& next = view.conclusion.lead;
-      next &&
-      (next->advice.command + next->advice.then_command).find(kCommand) != std::string::npos)
+      next && (next->advice.command + next->advice.then_command).find(words) != std::string::npos)
     return {};
   const bool has_stopped_member =
       std::ranges::any_of(view.assessment.members, [](const model::MemberAssessment& member) {
         return member.state == model::State::kDown || member.state == model::State::kStarting;
       });
-  return has_stopped_member ? command_with_settings(invocations, view.cluster, kCommand)
-                            : std::string();
+  return has_stopped_member
+             ? command_with_settings(invocations, view.cluster, model::Verb::kCheckHosts)
+             : std::string();
 }
 
 bool has_answering_member(const model::ClusterView* view) {
@@ -136,7 +136,7 @@ FollowUp choose_follow_up(std::span<const model::ClusterView* const> views,
   return {invocations.config_file.empty()
               ? "The other checks need a running monitor. To start one"
               : "The other checks need a running monitor. Start its service, or run",
-          command_with_settings(of_monitor, {}, "run")};
+          command_with_settings(of_monitor, {}, model::Verb::kRun)};
 }
 
 }  // namespace etcdmon::cli

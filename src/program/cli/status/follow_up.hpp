@@ -4,7 +4,7 @@
 #include <span>
 #include <string>
 
-#include "alert/words/advice/own_command.hpp"
+#include "alert/words/command/own_command.hpp"
 #include "config/flags.hpp"
 #include "model/cluster_view.hpp"
 #include "openapi/answers.hpp"

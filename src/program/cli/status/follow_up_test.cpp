@@ -89,8 +89,9 @@ TEST(FollowUp, WithoutAMonitorDependsOnTheMembers) {
     view.cluster = "prod";
     for (const auto& state : members) view.assessment.members.emplace_back().state = state;
     const std::vector<const model::ClusterView*> views{&view};
-    EXPECT_EQ(choose_follow_up(views, {.cluster = {.flags = " --endpoints=e:1"}}).command,
-              "etcd-monitor " + command);
+    EXPECT_EQ(
+        choose_follow_up(views, {.cluster = {.flags = {model::flag("endpoints", "e:1")}}}).command,
+        "etcd-monitor " + command);
   }
 }
 

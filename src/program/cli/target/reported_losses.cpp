@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "alert/words/data_loss.hpp"
+#include "alert/rules/loss_rules.hpp"
 #include "app/state_directory.hpp"
 #include "cli/target/monitor_options.hpp"
 #include "etcd/address_book.hpp"

@@ -14,6 +14,7 @@
 #include "alert/routing/notification_router.hpp"
 #include "alert/routing/silence.hpp"
 #include "alert/rules/about_monitor.hpp"
+#include "alert/words/notified_alert.hpp"
 #include "api/alertmanager/requests.hpp"
 #include "api/http/parameters.hpp"
 #include "api/http/time_slice.hpp"

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "alert/routing/accepted_loss.hpp"
 #include "alert/words/data_loss.hpp"
 #include "api/alerts/incidents.hpp"
 #include "api/detail/json_body.hpp"

@@ -8,8 +8,8 @@
 #include <fmt/format.h>
 
 #include "alert/rules/explains.hpp"
+#include "alert/rules/impact.hpp"
 #include "alert/words/advice/clients.hpp"
-#include "alert/words/headline/headline.hpp"
 #include "api/http/parameters.hpp"
 #include "api/rest/common.hpp"
 #include "api/rest/pages.hpp"
@@ -166,8 +166,8 @@ std::optional<model::Advice> find_reader(const insight::RecordedPast& past,
                                              : alert::ClientLoad::kRequests,
                                          member == facts.members.end() ? nullptr : &*member);
   if (rise->until)
-    step.text += " The rise of reads is over, so its client shows only if it happens again.";
-  return step;
+    step.instruction += " The rise of reads is over, so its client shows only if it happens again.";
+  return to_advice(step, {});
 }
 
 std::string explanation_page(const std::string& cluster, const model::ClusterViewPtr& view,

@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "alert/words/advice/own_command.hpp"
+#include "alert/words/command/own_command.hpp"
 #include "alert/words/runbooks/runbooks.hpp"
 #include "api/http/caller.hpp"
 #include "api/http/parameters.hpp"

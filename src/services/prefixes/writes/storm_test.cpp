@@ -28,6 +28,7 @@ const MemoryBudget kMemory;
 
 /// A shop that writes 2 orders a second, and a sampler that gets a pulse in the middle of each
 /// second. Times are seconds since 03:00.
+// lint: allow(members): the public ones are settings of a test
 class SampledShop : public interfaces::ConnectionSource {
  public:
   explicit SampledShop(int start) : second_(start) { pulse(); }

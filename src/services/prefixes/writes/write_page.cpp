@@ -73,16 +73,14 @@ model::Advice find_client_of(OtherRise::Kind kind, const model::ClusterViewPtr& 
   const auto facts =
       view ? alert::advice_facts(view->observation, view->assessment) : alert::AdviceFacts();
   auto step = alert::find_busiest_client(facts, alert::ClientLoad::kRequests);
-  const auto member = std::ranges::find(facts.members, step.host, &alert::AdvisedMember::host);
-  if (member == facts.members.end() || !facts.run_by->has_shell) return step;
-  if (facts.members.size() > 1) step.text += " Each member lists only its own clients.";
-  if (kind != OtherRise::Kind::kReads) return step;
-  const auto log =
-      alert::explain_log(facts, *member, step.text + " The log names the clients of slow reads.");
-  if (log.command.empty()) return step;
-  step.text = log.text;
-  step.command += '\n' + log.command;
-  return step;
+  // Only where members have a shell does the step have a host.
+  if (const auto& hosts = step.script.hosts; !hosts.empty()) {
+    const auto& member = *facts.find_member(&alert::AdvisedMember::host, hosts.front());
+    if (facts.members.size() > 1) step.instruction += " Each member lists only its own clients.";
+    if (kind == OtherRise::Kind::kReads)
+      alert::add_log(facts, member, "The log names the clients of slow reads.", step);
+  }
+  return to_advice(step, {});
 }
 
 class WritePageRenderer {

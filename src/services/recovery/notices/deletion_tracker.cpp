@@ -245,14 +245,14 @@ void DeletionTracker::record(Cluster& cluster, NoticedDeletion deletion) {
   parts_.logger.info("deletion noticed",
                      {{"cluster", cluster.name},
                       {"what", summary_of(deletion, cluster.name, Names::kShown)},
-                      {"command", parts_.host.ctl(cluster.name, ctl_arguments(deletion)).command}});
+                      {"command", parts_.host.ctl(cluster.name, undo_command(deletion)).command}});
 }
 
 void DeletionTracker::publish(const Cluster& cluster, const NoticedDeletion& deletion,
                               std::string text) {
   text +=
       fmt::format(" {} To see what can be restored, run `{}`.", recovery(cluster, deletion).text,
-                  parts_.host.ctl(cluster.name, "deletions").command);
+                  parts_.host.ctl(cluster.name, {model::Verb::kCtlDeletions}).command);
   parts_.host.publish(
       {.kind = model::EventKind::kKeysDeleted,
        .severity = deletion.is_mass() ? model::Severity::kWarning : model::Severity::kInfo,
@@ -323,7 +323,7 @@ std::vector<alert::Finding> DeletionTracker::find_mass_deletion(const Cluster& c
       finding.value = std::max(finding.value, findings[0].value);
     }
     // The alert may stand for several deletions.
-    finding.next = parts_.host.ctl(cluster.name, "deletions");
+    finding.next = parts_.host.ctl(cluster.name, {model::Verb::kCtlDeletions});
     findings = {std::move(finding)};
   }
   return findings;
@@ -335,7 +335,7 @@ std::vector<alert::Finding> DeletionTracker::find_deleted_namespaces(const Clust
     if (!deletion.is_of_namespace() || deletion.is_over) continue;
     auto finding = finding_of(deletion, cluster.name);
     finding.detail += " " + recovery(cluster, deletion).text;
-    auto& next = finding.next.emplace(parts_.host.ctl(cluster.name, ctl_arguments(deletion)));
+    auto& next = finding.next.emplace(parts_.host.ctl(cluster.name, undo_command(deletion)));
     next.text = fmt::format(
         "If this was an accident, restore the namespace with its objects. The command asks before "
         "it writes.{}{}",
@@ -346,7 +346,7 @@ std::vector<alert::Finding> DeletionTracker::find_deleted_namespaces(const Clust
   }
   if (findings.size() < 2) return findings;
   // A message about several alerts has the step of only one.
-  const auto list = parts_.host.ctl(cluster.name, "deletions").command;
+  const auto list = parts_.host.ctl(cluster.name, {model::Verb::kCtlDeletions}).command;
   for (auto& finding : findings) {
     finding.next->then = "For the other deleted namespaces, list their commands:";
     finding.next->then_command = list;
@@ -380,7 +380,7 @@ std::vector<interfaces::ListedDeletion> DeletionTracker::deletions(const std::st
                       .backup = std::move(state.backup),
                       .in_change_log = is_logged(deletion, parts_.host.backups(name)),
                       .recovery = std::move(state.text),
-                      .command = parts_.host.ctl(name, ctl_arguments(deletion)).command,
+                      .command = parts_.host.ctl(name, undo_command(deletion)).command,
                       .folder = deletion.folder,
                       .restored_at = deletion.restored_at});
   }

@@ -14,6 +14,7 @@
 #include "interfaces/connection_source.hpp"
 #include "interfaces/deletion_source.hpp"
 #include "interfaces/view_source.hpp"
+#include "model/command.hpp"
 #include "model/event.hpp"
 #include "net/resolver.hpp"
 #include "recovery/notices/recovery.hpp"
@@ -36,7 +37,7 @@ class DeletionHost {
   /// False: not now.
   virtual bool start_backup(const std::string& cluster, backup::Reason reason) = 0;
   /// The host and the command to run `ctl` with these arguments.
-  virtual model::Advice ctl(const std::string& cluster, const std::string& arguments) const = 0;
+  virtual model::Advice ctl(const std::string& cluster, model::Command command) const = 0;
   virtual void publish(const model::Event& event) = 0;
   virtual void set_findings(const std::string& cluster, std::string_view rule,
                             std::vector<alert::Finding> findings) = 0;
@@ -71,7 +72,7 @@ class DeletionTracker final : public interfaces::DeletionSource {
 
   std::vector<interfaces::ListedDeletion> deletions(const std::string& name) const override;
   std::string search_command(const std::string& name) const override {
-    return parts_.host.ctl(name, "deletions").command;
+    return parts_.host.ctl(name, {model::Verb::kCtlDeletions}).command;
   }
 
  private:

@@ -22,9 +22,9 @@ TEST(EmptiedFolder, IsWhatAllPrefixesShare) {
 
 TEST(EmptiedFolder, IsTheArgumentOfTheUndo) {
   NoticedDeletion deletion{.cluster_id = "c1", .keys = 100};
-  EXPECT_EQ(ctl_arguments(deletion), "deletions");
+  EXPECT_EQ(undo_command(deletion).verb, model::Verb::kCtlDeletions);
   deletion.folder = "/a b/";
-  EXPECT_EQ(ctl_arguments(deletion), "undelete '/a b/' --cluster-id=c1");
+  EXPECT_EQ(to_text(undo_command(deletion).arguments), " '/a b/' --cluster-id=c1");
 }
 
 TEST(EmptiedFolder, FollowsADeletionThatContinues) {

@@ -201,14 +201,16 @@ std::string summary_of(const NoticedDeletion& deletion, std::string_view cluster
                      deletion.transient_before > 0 ? "long-lived " : "", cluster, where);
 }
 
-std::string ctl_arguments(const NoticedDeletion& deletion) {
-  const auto cluster = cluster_id_flag(ClusterId{parse_hex(deletion.cluster_id).value_or(0)});
-  if (!deletion.is_mass())
-    return fmt::format("undelete {} --deletion={}{}", key_argument(deletion.target),
-                       deletion.revision, cluster);
-  if (deletion.folder.empty()) return "deletions";
+model::Command undo_command(const NoticedDeletion& deletion) {
+  if (deletion.is_mass() && deletion.folder.empty()) return {model::Verb::kCtlDeletions};
+  model::Arguments arguments{
+      model::key_word(deletion.is_mass() ? deletion.folder : deletion.target)};
   // A mass deletion is noticed at a later revision. If several match, the command asks.
-  return fmt::format("undelete {}{}", key_argument(deletion.folder), cluster);
+  if (!deletion.is_mass())
+    arguments.push_back(model::flag("deletion", fmt::to_string(deletion.revision)));
+  if (const ClusterId id{parse_hex(deletion.cluster_id).value_or(0)}; !id.none())
+    arguments.push_back(model::flag("cluster-id", to_hex(id)));
+  return {model::Verb::kCtlUndelete, std::move(arguments)};
 }
 
 bool alert_ends(const NoticedDeletion& deletion, WallTime now) {

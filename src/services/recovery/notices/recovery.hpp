@@ -11,6 +11,7 @@
 #include "backup/changes/status.hpp"
 #include "backup/record.hpp"
 #include "backup/settings.hpp"
+#include "model/command.hpp"
 #include "recovery/notices/deletion.hpp"
 
 namespace etcdmon::recovery {
@@ -50,7 +51,7 @@ enum class Names : std::uint8_t { kHidden, kShown };
 /// One sentence: what was deleted.
 std::string summary_of(const NoticedDeletion& deletion, std::string_view cluster, Names names);
 /// The arguments of `ctl` that undo a deletion, or that list what can be restored.
-std::string ctl_arguments(const NoticedDeletion& deletion);
+model::Command undo_command(const NoticedDeletion& deletion);
 /// After 15 minutes, or when the keys of a mass deletion are back.
 bool alert_ends(const NoticedDeletion& deletion, WallTime now);
 /// For the rule KeysDeleted or NamespaceDeleted.

@@ -115,10 +115,11 @@ TEST(Recovery, ANamespaceIsReportedFor15Minutes) {
 
 TEST(Recovery, NamesStayText) {
   const NoticedDeletion deletion{.target = "namespace/a;b", .revision = 7};
-  EXPECT_EQ(ctl_arguments(deletion), "undelete 'namespace/a;b' --deletion=7");
+  EXPECT_EQ(to_text(undo_command(deletion).arguments), " 'namespace/a;b' --deletion=7");
   auto bound = deletion;
   bound.cluster_id = "c1";
-  EXPECT_EQ(ctl_arguments(bound), "undelete 'namespace/a;b' --deletion=7 --cluster-id=c1");
+  EXPECT_EQ(to_text(undo_command(bound).arguments),
+            " 'namespace/a;b' --deletion=7 --cluster-id=c1");
   EXPECT_EQ(summary_of(deletion, "prod", Names::kHidden), "A namespace was deleted from prod.");
   EXPECT_EQ(
       summary_of({.keys = 30, .keys_before = 40, .prefixes = {"/a\nb/"}}, "prod", Names::kShown),

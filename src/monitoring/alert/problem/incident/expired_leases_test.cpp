@@ -4,7 +4,6 @@
 #include "alert/problem/incident/incident_book.hpp"
 #include "alert/testing/concluded.hpp"
 #include "alert/testing/followed_incidents.hpp"
-#include "alert/words/headline/incident_summary.hpp"
 
 namespace etcdmon::alert {
 namespace {

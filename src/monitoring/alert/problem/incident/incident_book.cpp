@@ -7,7 +7,8 @@
 #include <fmt/format.h>
 
 #include "alert/problem/incident/incident_cause.hpp"
-#include "alert/words/headline/headline.hpp"
+#include "alert/problem/incident/incident_effect.hpp"
+#include "alert/rules/impact.hpp"
 
 namespace etcdmon::alert {
 

@@ -7,13 +7,10 @@
 #include <gtest/gtest.h>
 
 #include "alert/engine/engine.hpp"
-#include "alert/routing/incident_list.hpp"
 #include "alert/rules/rule.hpp"
 #include "alert/testing/concluded.hpp"
 #include "alert/testing/followed_incidents.hpp"
 #include "alert/testing/scene.hpp"
-#include "alert/words/headline/headline.hpp"
-#include "alert/words/headline/incident_summary.hpp"
 
 namespace etcdmon::alert {
 namespace {
@@ -319,7 +316,7 @@ TEST(IncidentBook, HasTheDurationOfTheResolvedAlert) {
     SCOPED_TRACE(fmt::format("keep {} s, reloads {}", row.keep.count(), row.reloads));
     ActiveRule rule{find_rule("AlarmNospace"), find_rule("AlarmNospace")->tuning};
     rule.tuning.keep = row.keep;
-    Engine engine("prod", {rule});
+    WordedEngine engine("prod", {rule});
     FollowedIncidents book;
     auto scene = Scene::of(3);
     scene.verdict(model::Check::kAlarmNospace, Severity::kCritical);

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "alert/cause/cause_of.hpp"
 #include "alert/cause/observations.hpp"
 #include "alert/cause/stated_by.hpp"
 #include "alert/engine/engine_state.hpp"

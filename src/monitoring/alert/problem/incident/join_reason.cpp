@@ -4,7 +4,8 @@
 #include <chrono>
 
 #include "alert/problem/ranking.hpp"
-#include "alert/words/headline/headline.hpp"
+#include "alert/rules/explains.hpp"
+#include "alert/rules/impact.hpp"
 
 namespace etcdmon::alert {
 
@@ -133,16 +134,6 @@ JoinReason join_reason(const Problem& added, const Problem& known) {
   const bool is_related = is_same || (one.subject == other.subject && may_return_as(one, other) &&
                                       (one.rule == other.rule || !would_hide(known, added)));
   return is_related && may_have_same_cause(added, known) ? JoinReason::kReturns : JoinReason::kNone;
-}
-
-bool joins_its_effect(const ProblemRef& cause, const ProblemRef& effect) {
-  using enum ProblemKind;
-  if (!can_produce(cause, effect)) return false;
-  if (!(kinds::kFailures | kElections).has(cause.kind) || !kinds::kConsequences.has(effect.kind))
-    return true;
-  const bool is_of_cluster = cause.kind == kNoQuorum || cause.kind == kPartition;
-  constexpr auto kFirstSigns = kCutOffMember | kSuspectedPartition | kDisputedLeader;
-  return effect.kind == kFewerMembers || (is_of_cluster && kFirstSigns.has(effect.kind));
 }
 
 bool are_one_outage(ProblemKind one, ProblemKind other) {

@@ -23,9 +23,6 @@ enum class JoinReason : std::uint8_t {
 /// `known.fires` is false once its alert has resolved.
 JoinReason join_reason(const Problem& added, const Problem& known);
 
-/// Whether a cause that fires after its effect joins the incident of that effect. A failure does
-/// not join the incident of a mere symptom: pagers would not page anyone for it.
-bool joins_its_effect(const ProblemRef& cause, const ProblemRef& effect);
 /// Whether both stop writes, or one is a lost quorum to which the other contributes.
 bool are_one_outage(ProblemKind one, ProblemKind other);
 /// Whether a problem that has ended may return as the other one, if the members fit.

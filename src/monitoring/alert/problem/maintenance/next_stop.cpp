@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "alert/words/headline/names.hpp"
+#include "base/short_text.hpp"
 #include "model/texts.hpp"
 
 namespace etcdmon::alert {

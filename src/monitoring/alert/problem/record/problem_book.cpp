@@ -11,7 +11,7 @@
 #include "alert/problem/record/phases.hpp"
 #include "alert/problem/record/relations.hpp"
 #include "alert/rules/ended.hpp"
-#include "alert/words/headline/headline.hpp"
+#include "alert/rules/impact.hpp"
 
 namespace etcdmon::alert {
 

@@ -137,10 +137,4 @@ using ProblemPtr = std::shared_ptr<const ProblemRecord>;
 /// Whether the later version of a record differs in more than the values and texts of its alerts.
 bool may_be_news(const ProblemRecord& before, const ProblemRecord& after);
 
-/// The alert as messages show it.
-model::NotifiedAlert to_notified(const model::Alert& alert);
-/// The same with the text that is true in the phase of the report. `follows_outage`: the reader's
-/// last message was about a cluster that did not work.
-model::NotifiedAlert to_notified(const Report& report, bool follows_outage = false);
-
 }  // namespace etcdmon::alert

@@ -10,8 +10,8 @@ using namespace std::chrono_literals;
 
 namespace {
 
-constexpr RuleAdvice kCompareMonitors =
-    on_monitor("Compare the monitors of the fleet.", "etcd-monitor fleet status");
+const RuleAdvice kCompareMonitors =
+    with_command("Compare the monitors of the fleet.", {Verb::kFleetStatus});
 
 // Each text of an end must also be true if the channel or the fleet is no longer configured.
 std::vector<Rule> declare_rules_about_monitor() {
@@ -75,7 +75,7 @@ std::vector<Rule> declare_rules_about_monitor() {
                    .past = {"The monitor could not write its history.",
                             "New metrics and events were buffered."}},
        .ended = {Condition::kNone, "The history is no longer waiting, after {duration}."},
-       .next = on_monitor("Check the database of the history.", "etcd-monitor history status")},
+       .next = with_command("Check the database of the history.", {Verb::kHistoryStatus})},
       {.name = kRedisUnavailable,
        .help = "The monitor cannot use the shared queue in Redis.",
        .tuning = after(2min, 0s),
@@ -108,7 +108,7 @@ std::vector<Rule> declare_rules_about_monitor() {
                      "Notifications may have arrived twice, and repairs had to wait."}},
        .ended = {Condition::kNone,
                  "PostgreSQL is no longer reported as unavailable, after {duration}."},
-       .next = on_monitor("Test the connection to PostgreSQL.", "etcd-monitor fleet status")},
+       .next = with_command("Test the connection to PostgreSQL.", {Verb::kFleetStatus})},
       // An upgrade or the reboot of a standby takes some minutes.
       {.name = kStandbyMissing,
        .help = "No other monitor of the fleet can take over.",

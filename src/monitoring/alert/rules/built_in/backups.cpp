@@ -54,16 +54,16 @@ std::vector<Rule> backup_rules() {
        .meaning = {.headline = "The newest backup is old.", .past = {"The backup was old."}},
        .ended = {Condition::kNone,
                  "The cluster {cluster} has a new backup. It was overdue for {duration}."},
-       .next = {&make_backup}},
+       .next = {Procedure::kMakeBackup}},
       {.name = kBackupFailing,
        .help = "Two backups or verifications in a row have failed.",
        .tuning = after(0s, 10s),
        .meaning = {.headline = "Backups are failing.", .past = {"Backups were failing."}},
        .ended = {Condition::kNone,
                  "Backups of {cluster} are no longer failing. They failed for {duration}."},
-       .next = on_cluster("Fix the cause named in the alert. The monitor retries automatically, "
-                          "and this command retries immediately.",
-                          "backup now")},
+       .next = with_command("Fix the cause named in the alert. The monitor retries automatically, "
+                            "and this command retries immediately.",
+                            {Verb::kBackupNow})},
       {.name = kBackupsMissing,
        .help = "Most of the stored backups have vanished.",
        .tuning = after(0s, 10s),
@@ -112,9 +112,9 @@ std::vector<Rule> backup_rules() {
        .ended = {Condition::kNone,
                  "Verification of the backups of {cluster} is no longer blocked. It was blocked "
                  "for {duration}."},
-       .next = on_cluster("Install etcd and its tools, in the cluster's minor version, in the "
-                          "monitor's PATH or in `backup.verify.etcd_dir`. Then take a backup.",
-                          "backup now")},
+       .next = with_command("Install etcd and its tools, in the cluster's minor version, in the "
+                            "monitor's PATH or in `backup.verify.etcd_dir`. Then take a backup.",
+                            {Verb::kBackupNow})},
       {.name = kChangeLogShort,
        .help = "The change log lacks the room to reach back as far as configured.",
        .tuning = after(0s, 10s),

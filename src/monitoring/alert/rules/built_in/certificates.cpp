@@ -85,7 +85,7 @@ std::vector<Rule> certificate_rules() {
        .ended = {Condition::kMemberConnects,
                  "{subject} {cluster} was replaced. It had been expired for {duration}.",
                  &describe_certificate},
-       .next = {&renew_certificate},
+       .next = {Procedure::kRenewCertificate},
        .relations = {.cause = CauseKind::kCertificate}},
       {.check = model::Check::kCertificateExpiry,
        .aliases = {"CertExpiry"},
@@ -99,7 +99,7 @@ std::vector<Rule> certificate_rules() {
        .ended = {Condition::kMemberConnects,
                  "{subject} {cluster} was replaced. The warning lasted {duration}.",
                  &describe_certificate},
-       .next = {&renew_certificate},
+       .next = {Procedure::kRenewCertificate},
        .relations = {.yields_to = {"CertificateExpired"}, .cause = CauseKind::kCertificate}},
   };
 }

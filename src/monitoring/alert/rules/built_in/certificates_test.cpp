@@ -21,7 +21,7 @@ void show_certificate(Scene& scene, Duration expires_in) {
 TEST(CertificateExpired, FiresBesideTheAlertThatAnnouncedIt) {
   auto scene = Scene::of(3);
   std::vector<std::string> events;
-  Engine engine("prod", default_rules());
+  WordedEngine engine("prod", default_rules());
   const auto step = [&] {
     for (const auto& event : engine.step(scene.now, scene.input())) {
       if (event.what != model::AlertEvent::What::kPending)
@@ -41,7 +41,7 @@ TEST(CertificateExpired, HidesNoWarningAboutAnotherCertificate) {
   auto scene = Scene::of(3);
   show_certificate(scene, -1h);
   scene.verdict(model::Check::kCertificateExpiry, model::Severity::kCritical, "infra1 metrics url");
-  Engine engine("prod", default_rules());
+  WordedEngine engine("prod", default_rules());
   (void)engine.step(scene.now, scene.input());
   std::vector<std::string> firing;
   for (const auto& alert : *engine.active()) {
@@ -64,7 +64,7 @@ TEST(CertificateExpired, WaitsOnlyForCertificatesThatExpireSecondsLater) {
 TEST(CertificateExpired, ReplacesTheWarningThatComesTooLate) {
   auto scene = Scene::of(3);
   show_certificate(scene, -1h);
-  Engine engine("prod", default_rules());
+  WordedEngine engine("prod", default_rules());
   (void)engine.step(scene.now, scene.input());
   std::vector<std::string> firing;
   for (const auto& alert : *engine.active()) {

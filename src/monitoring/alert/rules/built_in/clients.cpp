@@ -54,7 +54,7 @@ std::vector<Rule> client_rules() {
                             "Kubernetes had no API server for {lasted}, if this is its etcd."}},
        .ended = {Condition::kClusterWorks,
                  "Clients are watching {cluster} again. There were no watches for {duration}."},
-       .next = {&find_stopped_clients},
+       .next = {Procedure::kFindStoppedClients},
        .chart = only(model::Metric::kWatchers),
        .relations = {.cause = CauseKind::kLoad},
        .gap = Gap::kHistory},
@@ -72,7 +72,7 @@ std::vector<Rule> client_rules() {
        .ended = {Condition::kClusterWorks,
                  "The share of rejected requests in {cluster} is no longer unusually high. It was "
                  "high for {duration}."},
-       .next = {&find_rejected_client},
+       .next = {Procedure::kFindRejectedClient},
        .chart = only(model::Metric::kRejectedRatio),
        .relations = {.cause = kNoCause},  // its summary has the reason
        .gap = Gap::kHistory},
@@ -91,9 +91,9 @@ std::vector<Rule> client_rules() {
                  "The expiry of leases in {cluster} is no longer reported. This does not mean that "
                  "their clients are back."},
        .next =
-           on_monitor("Check that the applications that owned these leases are running and have "
-                      "registered again. See what else happened at that time.",
-                      "etcd-monitor explain"),
+           with_command("Check that the applications that owned these leases are running and have "
+                        "registered again. See what else happened at that time.",
+                        {Verb::kExplain}),
        .chart = only(model::Metric::kLeases),
        .relations = {.cause = kNoCause},  // an event reports the same
        .gap = Gap::kHistory}};

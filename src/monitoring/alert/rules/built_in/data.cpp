@@ -52,23 +52,6 @@ void older_data(const RuleInput& input, std::vector<Finding>& findings) {
   }
 }
 
-model::Advice recover_data(const AdviceCase& about) {
-  const auto& recovery = about.facts.recovery;
-  if (recovery && !recovery->text.empty()) return *recovery;
-  return {.text =
-              "Start etcd with its old data directory if that still exists. Otherwise restore a "
-              "backup from before the loss: `etcd-monitor backup restore-plan --at=latest` prints "
-              "the steps."};
-}
-
-model::Advice restart_clients(const AdviceCase& about) {
-  if (about.facts.recovery) return recover_data(about);
-  return {.text =
-              "Restart the clients that watch or cache keys, such as Kubernetes API servers: they "
-              "are waiting for revisions that will be reused with different contents. If newer "
-              "data exists in a backup or on the disk of a member, save it before it is deleted."};
-}
-
 constexpr std::string_view kListDeletions =
     "If this was an accident, list the deletions: each comes with the command that undoes it.";
 
@@ -100,7 +83,7 @@ std::vector<Rule> data_rules() {
        .meaning = {.kind = HeadlineKind::kCorruptAlarm},
        .ended = {Condition::kAnyMemberAnswers,
                  "The CORRUPT alarm on {cluster} has been cleared. It lasted {duration}."},
-       .next = {&find_corrupt_member},
+       .next = {Procedure::kFindCorruptMember},
        .relations = {.cause = CauseKind::kData}},
       {.check = model::Check::kDataDivergence,
        .aliases = {"HashMismatch"},
@@ -111,7 +94,7 @@ std::vector<Rule> data_rules() {
        .ended = {Condition::kMemberWorks,
                  "The data of {subject} of {cluster} matches the majority. The alert lasted "
                  "{duration}."},
-       .next = {&save_member_with_other_data},
+       .next = {Procedure::kSaveMemberWithOtherData},
        .relations = {.cause = CauseKind::kData},
        .gap = Gap::kData},
       {.check = model::Check::kRevisionDivergence,
@@ -122,7 +105,7 @@ std::vector<Rule> data_rules() {
        .ended = {Condition::kMemberWorks,
                  "{subject} of {cluster} has the same revision as the majority. The alert lasted "
                  "{duration}."},
-       .next = {&save_member_with_other_data},
+       .next = {Procedure::kSaveMemberWithOtherData},
        .relations = {.cause = CauseKind::kData}},
       {.name = kDataLost,
        .help = "The cluster came back empty.",
@@ -136,7 +119,7 @@ std::vector<Rule> data_rules() {
                             "Applications were missing their keys."}},
        .ended = {Condition::kNone,
                  "The data loss in {cluster} is no longer reported. The alert lasted {duration}."},
-       .next = {&recover_data},
+       .next = {Procedure::kRecoverData},
        .relations = {.cause = CauseKind::kData}},
       {.name = "DataRolledBack",
        .help = "The revision went backwards: the cluster has older data than before.",
@@ -150,7 +133,7 @@ std::vector<Rule> data_rules() {
                             "Clients that cache keys may have had wrong values."}},
        .ended = {Condition::kClusterWorks,
                  "The older data in {cluster} is no longer reported. The alert lasted {duration}."},
-       .next = {&restart_clients},
+       .next = {Procedure::kRestartClients},
        .relations = {.cause = CauseKind::kData},
        .gap = Gap::kHistory},
       {.name = kKeysDeleted,
@@ -194,7 +177,7 @@ std::vector<Rule> data_rules() {
        .meaning = {.kind = HeadlineKind::kDatabaseFull},
        .ended = {Condition::kWritesWork,
                  "The cluster {cluster} accepts writes again. It refused them for {duration}."},
-       .next = {&free_space_and_disarm},
+       .next = {Procedure::kFreeSpaceAndDisarm},
        .chart = only(model::Metric::kDbSize),
        .relations = {.cause = CauseKind::kDatabase}},
       {.name = "AlarmActive",
@@ -208,7 +191,8 @@ std::vector<Rule> data_rules() {
                    .past = {"etcd had raised an alarm.", "Writes may have failed for {lasted}."}},
        .ended = {Condition::kAnyMemberAnswers,
                  "The etcd alarm on {cluster} has been cleared. It lasted {duration}."},
-       .next = on_cluster("Find out what this alarm means before you disarm it.", "ctl alarm list"),
+       .next = with_command("Find out what this alarm means before you disarm it.",
+                            {Verb::kCtlAlarmList}),
        .relations = {.yields_to = {"AlarmNospace", "AlarmCorrupt"}}},
   };
 }

@@ -196,7 +196,7 @@ Rule nearly_full(std::string_view name, std::string_view help, const Tuning& tun
           .ended = {Condition::kMemberHasLoad,
                     "The database of {cluster} has space again{size}. It was low on space for "
                     "{duration}."},
-          .next = {&free_space},
+          .next = {Procedure::kFreeSpace},
           .chart = share_of(Metric::kDbSize, Metric::kDbQuota),
           .relations = {.yields_to = {"AlarmNospace"}}};
 }
@@ -242,7 +242,7 @@ std::vector<Rule> database_rules() {
        .ended = {Condition::kMemberHasLoad,
                  "The database of {cluster} is no longer growing fast. It grew too fast for "
                  "{duration}."},
-       .next = {&free_space},
+       .next = {Procedure::kFreeSpace},
        .chart = share_of(Metric::kDbSizeIn4h, Metric::kDbQuota),
        .relations = {.yields_to = {"AlarmNospace"}}},
       {.name = "CompactionStalled",
@@ -258,7 +258,7 @@ std::vector<Rule> database_rules() {
                    .past = {"The cluster was not being compacted."}},
        .ended = {Condition::kAnyMemberAnswers,
                  "The cluster {cluster} was compacted. Compaction was overdue for {duration}."},
-       .next = {&compact_once},
+       .next = {Procedure::kCompactOnce},
        .chart = only(Metric::kCompactRevision),
        .gap = Gap::kHistory},
       {.name = "etcdDatabaseHighFragmentationRatio",
@@ -275,7 +275,7 @@ std::vector<Rule> database_rules() {
                  "The database file of {subject} of {cluster} is no longer fragmented. It was "
                  "fragmented for "
                  "{duration}."},
-       .next = {&defragment_member},
+       .next = {Procedure::kDefragmentMember},
        .chart = share_of(Metric::kDbSizeInUse, Metric::kDbSize)},
   };
   rules.insert(rules.end(), others.begin(), others.end());

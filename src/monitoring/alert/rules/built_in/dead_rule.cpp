@@ -60,7 +60,7 @@ std::vector<Rule> dead_rule_rules() {
            .ended = {Condition::kNone,
                      "The rule {subject} has data from {cluster} again. It had none for "
                      "{duration}."},
-           .next = {&correct_rule}}};
+           .next = {Procedure::kCorrectRule}}};
 }
 
 }  // namespace etcdmon::alert

@@ -6,13 +6,13 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include <fmt/format.h>
 
 #include "alert/rules/readings.hpp"
 #include "alert/rules/rule.hpp"
-#include "alert/words/advice/steps.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::alert {
@@ -64,19 +64,24 @@ constexpr Tuning beyond(const Limits& limits, std::chrono::seconds wait) {
   return beyond(limits, all(wait));
 }
 
-constexpr RuleAdvice on_member(std::string_view text, std::string_view command) {
-  return {nullptr, text, Place::kMember, command};
+using model::Verb;
+
+inline RuleAdvice on_member(std::string_view text, std::string_view script) {
+  return {.text = text, .place = Place::kMember, .script = script};
 }
-constexpr RuleAdvice on_monitor(std::string_view text, std::string_view command) {
-  return {nullptr, text, Place::kMonitor, command};
+inline RuleAdvice on_monitor(std::string_view text, std::string_view script) {
+  return {.text = text, .place = Place::kMonitor, .script = script};
 }
-constexpr RuleAdvice on_cluster(std::string_view text, std::string_view command) {
-  return {nullptr, text, Place::kCluster, command};
+/// `filter`: " | grep panic"
+inline RuleAdvice in_log(std::string_view text, std::string_view filter) {
+  return {.text = text, .place = Place::kLog, .script = filter};
 }
-constexpr RuleAdvice without_command(std::string_view text) {
+inline RuleAdvice with_command(std::string_view text, model::Command command) {
+  return {.text = text, .command = std::move(command)};
+}
+inline RuleAdvice without_command(std::string_view text) {
   return {.text = text};
 }
-inline constexpr std::string_view kStatusCommand = "ctl endpoint status -w table";
 inline constexpr std::string_view kLoadCommand = "top -b -n 1 | head -n 15; vmstat 1 3";
 
 /// `part` as a percentage of `whole`.

@@ -74,7 +74,7 @@ std::vector<Rule> failed_request_rules() {
                  "Writes through {subject} of {cluster} are succeeding again. The error rate was "
                  "high for "
                  "{duration}."},
-       .next = {&find_why_slow},
+       .next = {Procedure::kFindWhySlow},
        .chart = Chart{Metric::kProposalsFailedRate},
        .relations = relations},
       {.name = "etcdHighNumberOfFailedGRPCRequests",
@@ -93,7 +93,7 @@ std::vector<Rule> failed_request_rules() {
            {Condition::kMemberHasLoad,
             "Requests to {subject} of {cluster} are succeeding again. The error rate was high for "
             "{duration}."},
-       .next = {.for_member = &find_failing_requests},
+       .next = {Procedure::kFindFailingRequests},
        .chart = Chart{Metric::kErrorRatio, 0.01},
        .relations = relations},
   };

@@ -88,7 +88,7 @@ Rule leader_changes(std::string_view name, std::string_view help, Tuning tuning)
                                "Writes waited during each election."}},
           .ended = {Condition::kClusterWorks,
                     "The leader of {cluster} is stable again. It changed {changes}."},
-          .next = {&find_why_slow},
+          .next = {Procedure::kFindWhySlow},
           .relations = {.muted_by = Muted::kWithoutQuorum,
                         .caused_by_repairs = true,
                         .caused_by_maintenance = true,
@@ -107,7 +107,7 @@ std::vector<Rule> leader_rules() {
        .meaning = {.kind = HeadlineKind::kNoLeader},
        .ended = {Condition::kClusterWorks,
                  "The cluster {cluster} has a leader again. It had none for {duration}."},
-       .next = {&start_missing_voters},  // as for QuorumLost, which is the same outage
+       .next = {Procedure::kStartMissingVoters},  // as for QuorumLost, which is the same outage
        .chart = only(model::Metric::kHasLeader),
        .relations = {.muted_by = Muted::kWithoutQuorum, .cause = CauseKind::kLeader}},
       {.check = model::Check::kSplitBrain,
@@ -117,7 +117,7 @@ std::vector<Rule> leader_rules() {
        .meaning = {.kind = HeadlineKind::kTwoLeaders},
        .ended = {Condition::kClusterWorks,
                  "The cluster {cluster} has a single leader again. It had two for {duration}."},
-       .next = {&save_both_leaders},
+       .next = {Procedure::kSaveBothLeaders},
        .relations = {.cause = CauseKind::kLeader}},
       {.check = model::Check::kLeaderDisputed,
        .help = "Two members claim leadership, without proof that both serve.",
@@ -130,10 +130,10 @@ std::vector<Rule> leader_rules() {
        .ended = {Condition::kClusterWorks,
                  "The members of {cluster} agree on their leader again. They disagreed for "
                  "{duration}."},
-       .next = on_cluster(
+       .next = with_command(
            "Find the member with the older raft term, and check its disk and its network. It "
            "steps down as soon as it hears from the others. Do not restart anything.",
-           kStatusCommand),
+           as_table(Verb::kCtlEndpointStatus)),
        .relations = {.cause = CauseKind::kLeader}},
       {.check = model::Check::kLeaderViewDisagreement,
        .aliases = {"ViewDivergence"},
@@ -148,9 +148,9 @@ std::vector<Rule> leader_rules() {
        .ended = {Condition::kMemberHasLoad,
                  "{subject} of {cluster} follows the same leader as the others again. It followed "
                  "a different one for {duration}."},
-       .next = on_cluster(
+       .next = with_command(
            "Keep clients away from {member}, and compare its term and leader with the others.",
-           kStatusCommand)},
+           as_table(Verb::kCtlEndpointStatus))},
       {.name = "etcdNoLeader",
        .help = "A member has no leader.",
        .tuning = beyond({kOff, kOff, 1.0}, 1min),
@@ -165,7 +165,7 @@ std::vector<Rule> leader_rules() {
                    .past = {"A member had no leader.", "Writes through it failed for {lasted}."}},
        .ended = {Condition::kMemberWorks,
                  "{subject} of {cluster} has a leader again. It was without one for {duration}."},
-       .next = {&test_path_to_leader},
+       .next = {Procedure::kTestPathToLeader},
        .chart = Chart{model::Metric::kHasLeader},
        .relations = {.yields_to = {"NoLeader", "QuorumLost", "Partition"},
                      .muted_by = Muted::kWithoutQuorum,
@@ -190,7 +190,7 @@ std::vector<Rule> election_rules() {
       .ended = {Condition::kMemberHasLoad,
                 "{subject} of {cluster} is no longer sending heartbeats late. They were late for "
                 "{duration}."},
-      .next = {&find_why_slow},
+      .next = {Procedure::kFindWhySlow},
       .chart = Chart{Metric::kHeartbeatFailureRate}};
 
   auto hourly = leader_changes<60>(

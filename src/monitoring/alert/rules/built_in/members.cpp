@@ -62,7 +62,7 @@ std::vector<Rule> member_rules() {
        .meaning = {.kind = HeadlineKind::kMemberDown},
        .ended = {Condition::kMemberWorks,
                  "{subject} of {cluster} is responding again. It was down for {duration}."},
-       .next = {.for_member = &start_member},
+       .next = {Procedure::kStartMember},
        .chart = only(Metric::kUp),
        .relations = {.muted_by = Muted::kWithoutQuorum | Muted::kWhileMonitorIsInTrouble,
                      .caused_by_stopped_member = true,
@@ -75,7 +75,7 @@ std::vector<Rule> member_rules() {
        .meaning = {.kind = HeadlineKind::kMemberNotServing},
        .ended = {Condition::kMemberWorks,
                  "{subject} of {cluster} is responding again. It was unresponsive for {duration}."},
-       .next = {.for_member = &look_at_hung_member},
+       .next = {Procedure::kLookAtHungMember},
        .chart = only(Metric::kUp),
        .relations = {.muted_by = Muted::kWithoutQuorum | Muted::kWhileMemberIsBusy |
                                  Muted::kWhileMonitorIsInTrouble,
@@ -95,7 +95,7 @@ std::vector<Rule> member_rules() {
        .ended = {Condition::kMemberWorks,
                  "{subject} of {cluster} has stopped restarting. It was restarting or down for "
                  "{duration}."},
-       .next = {.for_member = &find_crash_reason},
+       .next = {Procedure::kFindCrashReason},
        .chart = only(Metric::kUp),
        .relations = {.cause = CauseKind::kMember},
        .gap = Gap::kHistory},
@@ -110,7 +110,7 @@ std::vector<Rule> member_rules() {
                             "Requests to it failed repeatedly for {lasted}."}},
        .ended = {Condition::kMemberWorks,
                  "{subject} of {cluster} is stable again. It kept failing for {duration}."},
-       .next = {&find_why_member_fails},
+       .next = {Procedure::kFindWhyMemberFails},
        .chart = only(Metric::kUp),
        .relations = {.cause = CauseKind::kMember},
        .gap = Gap::kHistory},
@@ -126,7 +126,7 @@ std::vector<Rule> member_rules() {
        .ended = {Condition::kMemberWorks,
                  "{subject} of {cluster} accepts new connections again. They failed for "
                  "{duration}."},
-       .next = {.for_member = &find_why_connections_fail},
+       .next = {Procedure::kFindWhyConnectionsFail},
        .chart = only(Metric::kOpenFds),
        .relations = {.muted_by = Muted::kWhileMonitorIsInTrouble, .cause = CauseKind::kErrors}},
       {.check = Check::kMemberUnstarted,
@@ -136,7 +136,7 @@ std::vector<Rule> member_rules() {
        .meaning = {.kind = HeadlineKind::kMemberUnstarted},
        .ended = {Condition::kMemberWorks,
                  "{subject} of {cluster} has started. It was missing for {duration}."},
-       .next = {.for_member = &start_or_remove_unstarted}},
+       .next = {Procedure::kStartOrRemoveUnstarted}},
       {.check = Check::kLearnerLagging,
        .aliases = {"LearnerStuck"},
        .help = "A learner is not catching up.",
@@ -158,7 +158,7 @@ std::vector<Rule> member_rules() {
        .ended = {Condition::kMemberWorks,
                  "{subject} of {cluster} is no longer waiting to be promoted. It waited for "
                  "{duration}."},
-       .next = {&promote_learner},
+       .next = {Procedure::kPromoteLearner},
        .relations = {.cause = kNoCause}},
       {.check = Check::kMajorityRemoved,
        .help = "Most voters have left the member list.",
@@ -169,7 +169,7 @@ std::vector<Rule> member_rules() {
        .ended = {Condition::kClusterWorks,
                  "The loss of members of {cluster} is no longer reported. The alert lasted "
                  "{duration}."},
-       .next = {&add_members_again},
+       .next = {Procedure::kAddMembersAgain},
        .relations = {.cause = CauseKind::kChange},
        .gap = Gap::kHistory},
       {.check = Check::kReadFailing,
@@ -179,7 +179,7 @@ std::vector<Rule> member_rules() {
        .meaning = {.kind = HeadlineKind::kMemberNotServing},
        .ended = {Condition::kMemberHasLoad,
                  "Reads through {subject} of {cluster} work again. They failed for {duration}."},
-       .next = {.for_member = &test_reads},
+       .next = {Procedure::kTestReads},
        .relations = {.muted_by = Muted::kWithoutQuorum | Muted::kWhileMemberIsBusy,
                      .caused_by_repairs = true,
                      .caused_by_stopped_member = true,
@@ -194,9 +194,9 @@ std::vector<Rule> member_rules() {
        .ended = {Condition::kMemberWorks,
                  "{subject} of {cluster} has the same list of members as the others again. It "
                  "differed for {duration}."},
-       .next =
-           on_cluster("Do not add or remove members until {member} has caught up with the others.",
-                      kStatusCommand)}};
+       .next = with_command(
+           "Do not add or remove members until {member} has caught up with the others.",
+           as_table(Verb::kCtlEndpointStatus))}};
 }
 
 std::vector<Rule> busy_member_rules() {

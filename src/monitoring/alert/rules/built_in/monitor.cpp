@@ -33,7 +33,7 @@ std::vector<Rule> monitor_rules() {
        .ended = {Condition::kAnyMemberAnswers,
                  "This monitor can reach {cluster} again. It could not reach any member for "
                  "{duration}."},
-       .next = {&test_monitors_network},
+       .next = {Procedure::kTestMonitorsNetwork},
        .relations = {.mutes = Muted::kWhileMonitorIsInTrouble, .cause = CauseKind::kMonitor}},
   };
 }
@@ -55,7 +55,7 @@ std::vector<Rule> access_rules() {
        .ended = {Condition::kAnyMemberAnswers,
                  "{subject} no longer points to a cluster other than {cluster}. It did so for "
                  "{duration}."},
-       .next = {&save_each_cluster}},
+       .next = {Procedure::kSaveEachCluster}},
       {.check = Check::kNotAuthorised,
        .help = "The monitor's user lacks permissions.",
        .tuning = after(60s, 30s),
@@ -66,7 +66,7 @@ std::vector<Rule> access_rules() {
            {Condition::kAnyMemberAnswers,
             "This monitor has the required permissions on {cluster} again. Some were missing for "
             "{duration}."},
-       .next = {&correct_login}},
+       .next = {Procedure::kCorrectLogin}},
       {.check = Check::kTokenKeysDiffer,
        .help = "Members reject each other's JWT tokens.",
        .tuning = after(60s, 60s),
@@ -90,9 +90,9 @@ std::vector<Rule> access_rules() {
        .ended = {Condition::kMemberWorks,
                  "{subject} of {cluster} is monitored again. Its address pointed elsewhere for "
                  "{duration}."},
-       .next = on_cluster("Set `--advertise-client-urls` of {member} to an address that points "
-                          "only to that member.",
-                          "ctl member list -w table")},
+       .next = with_command("Set `--advertise-client-urls` of {member} to an address that points "
+                            "only to that member.",
+                            as_table(Verb::kCtlMemberList))},
       {.check = Check::kEndpointUnusable,
        .help = "A configured endpoint is not etcd, or cannot be reached.",
        .tuning = after(60s, 30s),
@@ -102,7 +102,7 @@ std::vector<Rule> access_rules() {
        .ended = {Condition::kNone,
                  "The problem with the endpoint {subject} of {cluster} is resolved. It lasted "
                  "{duration}."},
-       .next = {&test_endpoint},
+       .next = {Procedure::kTestEndpoint},
        .relations = {.muted_by = Muted::kWhileMonitorIsInTrouble}},
       {.check = Check::kMetricsUnavailable,
        .help = "A member's /metrics cannot be read.",
@@ -113,7 +113,7 @@ std::vector<Rule> access_rules() {
        .ended = {Condition::kMemberWorks,
                  "The metrics of {subject} of {cluster} can be read again. They were unavailable "
                  "for {duration}."},
-       .next = {.for_member = &read_metrics_page},
+       .next = {Procedure::kReadMetricsPage},
        .relations = {.muted_by = Muted::kWhileMonitorIsInTrouble,
                      .caused_by_stopped_member = true}},
   };

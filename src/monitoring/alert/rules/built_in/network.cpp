@@ -3,8 +3,8 @@
 
 #include <fmt/format.h>
 
-#include "alert/cause/diagnosis.hpp"
 #include "alert/rules/built_in/declare.hpp"
+#include "alert/rules/measurements.hpp"
 
 namespace etcdmon::alert {
 
@@ -14,9 +14,12 @@ namespace {
 
 void suspected_partition(const RuleInput& input, std::vector<Finding>& findings) {
   const auto& partition = input.assessment.partition;
+  if (!partition.suspected) return;
   // A member whose disk has stalled is as silent as one that is cut off.
-  if (!partition.suspected || diagnose({input.seen, input.assessment, input.members}).blocks)
-    return;
+  const Measurements cluster({input.seen, input.assessment, input.members});
+  for (std::size_t i = 0; i < cluster.size(); ++i) {
+    if (cluster.disk_wait(i) != DiskWait::kNone) return;
+  }
   // A member that has just stalled or hung has missed heartbeats too, which the metrics still show.
   const bool has_just_recovered =
       std::ranges::any_of(input.assessment.members, [&input](const auto& member) {
@@ -46,7 +49,7 @@ std::vector<Rule> network_rules() {
        .ended = {Condition::kLinksWork,
                  "The members of {cluster} can reach each other again. The partition lasted "
                  "{duration}."},
-       .next = {&repair_links},
+       .next = {Procedure::kRepairLinks},
        .relations = {.cause = CauseKind::kNetwork},
        .gap = Gap::kLinks},
       {.name = "PartitionSuspected",
@@ -61,7 +64,7 @@ std::vector<Rule> network_rules() {
        .ended = {Condition::kLinksWork,
                  "The members of {cluster} are connected again. A partition was suspected for "
                  "{duration}."},
-       .next = {&repair_links},
+       .next = {Procedure::kRepairLinks},
        .relations = {.yields_to = {"Partition"}, .cause = CauseKind::kNetwork},
        .gap = Gap::kLinks},
   };

@@ -119,7 +119,7 @@ std::vector<Rule> prefix_growth_rules() {
                  "The database of {cluster} is no longer filling up with {subject}. It grew too "
                  "fast for {duration}.",
                  &content_of},
-       .next = {&end_growth},
+       .next = {Procedure::kEndGrowth},
        .relations = {.cause = CauseKind::kDatabase},
        .gap = Gap::kTrends}};
 }

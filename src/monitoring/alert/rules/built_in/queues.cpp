@@ -80,7 +80,7 @@ std::vector<Rule> queue_rules() {
        .ended = {Condition::kMemberHasLoad,
                  "Writes through {subject} of {cluster} are fast again. They were held up for "
                  "{duration}."},
-       .next = {&find_why_slow},
+       .next = {Procedure::kFindWhySlow},
        .chart = Chart{Metric::kProposalsPending}},
       {.name = "ApplyLag",
        .help = "Committed entries are waiting to be applied; etcd refuses requests at 5000.",
@@ -96,8 +96,8 @@ std::vector<Rule> queue_rules() {
                             "Requests to it were slow for {lasted}."}},
        .ended = {Condition::kMemberHasLoad,
                  "{subject} of {cluster} is keeping up again. It was behind for {duration}."},
-       .next = on_member("Find the expensive requests in the log of {member}, then check its disk.",
-                         "{log} | grep 'took too long' | tail -n 20"),
+       .next = in_log("Find the expensive requests in the log of {member}, then check its disk.",
+                      " | grep 'took too long' | tail -n 20"),
        .chart = Chart{Metric::kApplyLag},
        .relations = {.muted_by = Muted::kWhileMemberIsBusy, .caused_by_repairs = true}},
       {.name = "RevisionStall",
@@ -133,7 +133,7 @@ std::vector<Rule> queue_rules() {
        .ended = {Condition::kMemberHasLoad,
                  "The watchers on {subject} of {cluster} are up to date again. They were late for "
                  "{duration}."},
-       .next = {&find_frozen_watcher},
+       .next = {Procedure::kFindFrozenWatcher},
        .chart = Chart{Metric::kSlowWatchers},
        .relations = {.cause = CauseKind::kWatcher}},
       {.name = "FdHigh",

@@ -68,7 +68,7 @@ TEST_P(RecentRates, EndTheAlertSoonAfterItsProblem) {
   const Rate rate(tested.rate, tested.problem);
   auto scene = Scene::of(1);
   const auto* const rule = find_rule(tested.rule);
-  Engine engine("prod", {{rule, rule->tuning}});
+  WordedEngine engine("prod", {{rule, rule->tuning}});
   std::vector<std::string> events;
   for (auto at = Duration(0); at < 60min; at += 10s) {
     set_rates(scene, tested.rule, rate.over(5min, at), rate.over(1min, at));
@@ -125,7 +125,7 @@ const std::vector<RateCase> kRateCases = {
 TEST(RecentRatesOfAnAlertThatFires, DoNotMakeItCriticalAfterTheRepair) {
   auto scene = Scene::of(1);
   const auto* const rule = find_rule("etcdHighNumberOfFailedGRPCRequests");
-  Engine engine("prod", {{rule, rule->tuning}});
+  WordedEngine engine("prod", {{rule, rule->tuning}});
   const auto severity_after = [&](Duration time, double average, double newest) {
     set_rates(scene, rule->name, average, average);
     auto last = scene.members[0].values;
@@ -145,7 +145,7 @@ TEST(RecentRatesOfAnAlertThatFires, DoNotMakeItCriticalAfterTheRepair) {
 TEST(EarlySignsOfAPartition, DoNotFireJustAfterAMemberHasRecovered) {
   auto scene = Scene::of(3);
   const auto* const rule = find_rule("PartitionSuspected");
-  Engine engine("prod", {{rule, rule->tuning}});
+  WordedEngine engine("prod", {{rule, rule->tuning}});
   scene.assessment.partition.suspected = true;
   scene.assessment.members[1].state.since = scene.now.steady;
   const auto state_after = [&](Duration time) {

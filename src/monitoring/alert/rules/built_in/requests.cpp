@@ -3,9 +3,9 @@
 
 #include <fmt/format.h>
 
-#include "alert/cause/diagnosis.hpp"
 #include "alert/rules/built_in/declare.hpp"
 #include "alert/rules/built_in/distance.hpp"
+#include "alert/rules/measurements.hpp"
 #include "model/texts.hpp"
 
 namespace etcdmon::alert {
@@ -47,7 +47,7 @@ Rule slow_disk(std::string_view name, std::string_view help, const Limits& limit
           .ended = {Condition::kMemberHasLoad,
                     "The disk of {subject} of {cluster} is fast again. It was slow for "
                     "{duration}."},
-          .next = {&look_at_disk},
+          .next = {Procedure::kLookAtDisk},
           .relations = {.caused_by_repairs = true}};
 }
 
@@ -129,7 +129,7 @@ void slowest_requests(const RuleInput& input, RuleMemory& /*memory*/,
 // `measured`: "median read latency is 0.4 s (limit 0.1 s)"
 std::string summary_of_slowness(const Breach& breach, const std::string& measured) {
   const auto& input = breach.input;
-  if (!waits_for_leader({input.seen, input.assessment, input.members}, breach.member))
+  if (!Measurements({input.seen, input.assessment, input.members}).waits_for_leader(breach.member))
     return fmt::format("{} is slow: {}.", full_name(breach), measured);
   return fmt::format("Requests to {} are slow on all followers: on {}, {}.", breach.cluster(),
                      subject_of(input.seen.members[breach.member]), measured);
@@ -250,7 +250,7 @@ std::vector<Rule> request_rules() {
        .ended = {Condition::kMemberHasLoad,
                  "{subject} of {cluster} has normal latency to its peers again. It was high for "
                  "{duration}."},
-       .next = {&find_why_slow},
+       .next = {Procedure::kFindWhySlow},
        .chart = Chart{Metric::kPeerRttP99}},
       {.name = "etcdGRPCRequestsSlow",
        .help = "The p99 request latency is too high.",
@@ -264,7 +264,7 @@ std::vector<Rule> request_rules() {
        .problem = ProblemKind::kSlowRequests,
        .meaning = {.kind = HeadlineKind::kRequestsSlow},
        .ended = kFastAgain,
-       .next = {&find_why_slow},
+       .next = {Procedure::kFindWhySlow},
        .chart = Chart{Metric::kServerReadP99},
        .relations = {.muted_by = Muted::kWhileMemberIsBusy, .caused_by_repairs = true}},
       {.name = "HighLatency",
@@ -282,7 +282,7 @@ std::vector<Rule> request_rules() {
        .problem = ProblemKind::kSlowRequests,
        .meaning = {.kind = HeadlineKind::kReadsSlow},
        .ended = kFastAgain,
-       .next = {&find_why_slow},
+       .next = {Procedure::kFindWhySlow},
        .chart = Chart{Metric::kProbeReadP50},
        .relations = {.muted_by = Muted::kWithoutQuorum | Muted::kWhileMemberIsBusy |
                                  Muted::kWhileMonitorIsInTrouble,

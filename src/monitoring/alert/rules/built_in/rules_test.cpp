@@ -4,7 +4,6 @@
 #include <gtest/gtest.h>
 
 #include "alert/rules/dead_rule.hpp"
-#include "alert/rules/rule_settings.hpp"
 #include "alert/testing/scene.hpp"
 #include "base/testing/text_fault.hpp"
 #include "model/testing/states.hpp"
@@ -325,7 +324,8 @@ INSTANTIATE_TEST_SUITE_P(Health, Rules, testing::ValuesIn(kHealth), name_of_case
 
 TEST(CompactionStalled, NeedsRevisionsAndTwoHours) {
   auto scene = Scene::of(3);
-  Engine engine("prod", {{find_rule("CompactionStalled"), find_rule("CompactionStalled")->tuning}});
+  WordedEngine engine("prod",
+                      {{find_rule("CompactionStalled"), find_rule("CompactionStalled")->tuning}});
   const auto look = [&](double revision, double compacted, Duration after) {
     scene.advance(after);
     scene.set(Metric::kRevision, revision).set(Metric::kCompactRevision, compacted);
@@ -510,64 +510,6 @@ TEST(HighLatency, NeedsAMedian) {
   ASSERT_TRUE(alert);
   EXPECT_EQ(alert->subject, "infra1");
   EXPECT_THAT(alert->summary, testing::HasSubstr("0.15 s"));
-}
-
-TEST(RuleSettings, ChangeCommonlyAndForOneCluster) {
-  const std::vector<RuleSettings> common = {
-      {.name = "FsyncSlow", .enabled = false},
-      {.name = "etcdHighFsyncDurations",
-       .warning = WrittenLimit{.value = 0.2, .unit = Unit::kSeconds},
-       .critical = WrittenLimit{.off = true},
-       .wait = 5min}};
-  const std::vector<RuleSettings> own = {
-      {.name = "etcdHighFsyncDurations",
-       .warning = WrittenLimit{.value = 0.3, .unit = Unit::kSeconds}},
-      {.name = "ViewDivergence", .severity = kWarn}};
-  const auto rules = tuned_rules({}, common, own);
-  const auto tuning = [&](std::string_view name) {
-    return std::ranges::find(rules, name, [](const auto& r) { return r.rule->name; })->tuning;
-  };
-  EXPECT_FALSE(tuning("FsyncSlow").enabled);
-  EXPECT_EQ(tuning("etcdHighFsyncDurations").limits[1], 0.3);
-  EXPECT_EQ(tuning("etcdHighFsyncDurations").limits[2], std::nullopt);
-  EXPECT_EQ(tuning("etcdHighFsyncDurations").wait[1], 5min);
-  EXPECT_EQ(tuning("ClusterIdMismatch").severity, kWarn) << "one of those an alias stands for";
-}
-
-TEST(RuleSettings, OneSeverityKeepsTheMildestLimitAndItsPatience) {
-  const std::vector<RuleSettings> own = {{.name = "etcdNoLeader", .severity = kWarn},
-                                         {.name = "QuotaSteps", .severity = kCrit},
-                                         {.name = "QuorumAtRisk", .severity = kCrit}};
-  const auto rules = tuned_rules({}, own, {});
-  const auto tuning = [&](std::string_view name) {
-    return std::ranges::find(rules, name, [](const auto& r) { return r.rule->name; })->tuning;
-  };
-  EXPECT_EQ(tuning("etcdNoLeader").limits, (Limits{std::nullopt, 1.0, std::nullopt}));
-  EXPECT_EQ(tuning("etcdNoLeader").wait[1], 1min);
-  EXPECT_EQ(tuning("QuotaSteps").limits, (Limits{std::nullopt, std::nullopt, 65.0}));
-  EXPECT_EQ(tuning("QuorumAtRisk").wait[2], 5min);
-}
-
-TEST(RuleSettings, SayWhatIsWrongWithThem) {
-  struct Row {
-    RuleSettings settings;
-    const char* says;
-  };
-  const WrittenLimit percent{.value = 50, .unit = Unit::kPercent};
-  for (const auto& row : {
-           Row{{}, "name a built-in rule"},
-           Row{{.name = "FdHigh", .warning = percent, .severity = kWarn}, "cannot be combined"},
-           Row{{.name = "etcdNoLeader", .warning = WrittenLimit{.value = 2}},
-               "is derived from the"},
-           Row{{.name = "NoLeader", .warning = percent}, "has no limits"},
-           Row{{.name = "FsyncSlow", .info = percent}, "must be a limit such as 10s"},
-           Row{{.name = "MemberHung", .wait = 10s}, "must be at least 1m"},
-       }) {
-    const auto complaints = row.settings.check();
-    ASSERT_EQ(complaints.size(), 1U) << row.says;
-    EXPECT_THAT(complaints[0].message, testing::HasSubstr(row.says));
-  }
-  EXPECT_TRUE((RuleSettings{.name = "FdHigh", .warning = percent}.check().empty()));
 }
 
 TEST(DeadRule, SaysWhichRulesSeeNothingOnceAMemberHasHadPages) {

@@ -19,7 +19,7 @@ TEST(SlowRequests, EndsSoonAfterTheMemberIsFastAgain) {
   };
   auto scene = Scene::of(1);
   const auto* const rule = find_rule("etcdGRPCRequestsSlow");
-  Engine engine("prod", {{rule, rule->tuning}});
+  WordedEngine engine("prod", {{rule, rule->tuning}});
   const auto run = [&](std::chrono::minutes time) {
     std::string ended;
     for (auto left = time; left > 0min; left -= 1min) {
@@ -57,7 +57,7 @@ TEST(SlowReads, NameEveryMemberThatIsSlow) {
 TEST(SlowRoundTrips, AreNotReportedForWhatAnOutageLeavesBehind) {
   const auto* const rule = find_rule("etcdMemberCommunicationSlow");
   auto scene = Scene::of(3);
-  Engine engine("prod", {{rule, rule->tuning}});
+  WordedEngine engine("prod", {{rule, rule->tuning}});
   const auto fires_within = [&](std::chrono::minutes time) {
     for (auto left = time; left > 0min; left -= 1min) {
       scene.advance(1min);
@@ -78,7 +78,7 @@ TEST(SlowRoundTrips, AreNotReportedForWhatAnOutageLeavesBehind) {
 TEST(SlowRequests, AreCriticalIfEtcdMeasuredThemOrTheUserSaysSo) {
   const auto* const rule = find_rule("etcdGRPCRequestsSlow");
   auto scene = Scene::of(1);
-  const auto severity_after = [&scene](Engine& engine, std::chrono::minutes time) {
+  const auto severity_after = [&scene](WordedEngine& engine, std::chrono::minutes time) {
     for (auto left = time; left > 0min; left -= 1min) {
       scene.advance(1min);
       (void)engine.step(scene.now, scene.input());
@@ -86,7 +86,7 @@ TEST(SlowRequests, AreCriticalIfEtcdMeasuredThemOrTheUserSaysSo) {
     return engine.active()->at(0)->severity;
   };
   scene.set(Metric::kProbeReadP99, 0.2);
-  Engine by_default("prod", {{rule, rule->tuning}});
+  WordedEngine by_default("prod", {{rule, rule->tuning}});
   EXPECT_EQ(severity_after(by_default, 1min), Severity::kWarning) << "pending";
   EXPECT_EQ(severity_after(by_default, 20min), Severity::kWarning);
   scene.set(Metric::kServerReadP99, 0.3);
@@ -100,7 +100,7 @@ TEST(SlowRequests, AreCriticalIfEtcdMeasuredThemOrTheUserSaysSo) {
       {.name = std::string(rule->name), .severity = Severity::kCritical}};
   auto rules = tuned_rules({}, fixed, {});
   std::erase_if(rules, [rule](const ActiveRule& active) { return active.rule != rule; });
-  Engine as_set("prod", rules);
+  WordedEngine as_set("prod", rules);
   EXPECT_EQ(severity_after(as_set, 20min), Severity::kCritical);
 }
 
@@ -118,7 +118,7 @@ TEST(SlowReads, AreNotReportedAfterTheyHaveEnded) {
   const auto* const rule = find_rule("HighLatency");
   auto scene = Scene::of(3);
   scene.members[0].read_probe_median_1m_ms = 900;
-  Engine engine("prod", {{rule, rule->tuning}});
+  WordedEngine engine("prod", {{rule, rule->tuning}});
   const struct {
     Duration last_read;
     bool fires;
@@ -149,7 +149,7 @@ TEST(SlowRequests, AreNotReportedForTwoShortIncidentsOrAfterARecovery) {
   for (const auto& row : table) {
     auto scene = Scene::of(1);
     scene.set(Metric::kProbeReadP99, 1);
-    Engine engine("prod", {{rule, rule->tuning}});
+    WordedEngine engine("prod", {{rule, rule->tuning}});
     bool has_fired = false;
     for (Duration time = 0s; time < 15min; time += 4s) {
       const auto was_slow_within = [&](Duration window) {

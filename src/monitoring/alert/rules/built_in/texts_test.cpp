@@ -9,6 +9,7 @@
 #include "alert/rules/prefix_growth.hpp"
 #include "alert/testing/scene.hpp"
 #include "base/testing/text_fault.hpp"
+#include "base/testing/transcript.hpp"
 #include "model/testing/states.hpp"
 
 namespace etcdmon::alert {
@@ -23,8 +24,6 @@ struct TextCase {
   const char* rule;
   Change fault;
   Change repair;
-  const char* fires;
-  const char* ends;
 };
 
 Change set(Metric metric, double value) {
@@ -56,126 +55,86 @@ const std::vector<TextCase> kTextCases = {
      [](Scene& s) {
        s.seen.alarms = {{.member = MemberId{2}, .type = model::AlarmType::kNospace}};
      },
-     [](Scene& s) { s.seen.alarms->clear(); }, "The NOSPACE alarm is active on infra2 of prod.",
-     "The etcd alarm on prod has been cleared. It lasted 30 min."},
+     [](Scene& s) { s.seen.alarms->clear(); }},
     {"PartitionSuspected",
      [](Scene& s) {
        s.assessment.partition = {.suspected = true,
                                  .text = "infra3 may be cut off from the leader infra1"};
      },
-     recover,
-     "The network between the members of prod may be failing: infra3 may be cut off from the "
-     "leader infra1.",
-     "The members of prod are connected again. A partition was suspected for 30 min."},
+     recover},
     {"RevisionStall", [](Scene& s) { s.assessment.members[2].lag = 2000; },
-     [](Scene& s) { s.assessment.members[2].lag = 0; },
-     "infra3 of prod is 2,000 changes behind the leader.",
-     "infra3 of prod has caught up with the leader. It was behind for 30 min."},
-    {"ApplyLag", set(Metric::kApplyLag, 1200), set(Metric::kApplyLag, 0),
-     "infra1 of prod is not keeping up: 1,200 changes are waiting to be applied. At 5,000 it "
-     "refuses "
-     "requests.",
-     "infra1 of prod is keeping up again. It was behind for 30 min."},
-    {"PendingProposals", set(Metric::kProposalsPending, 12), set(Metric::kProposalsPending, 0),
-     "Writes through infra1 of prod are held up: 12 are waiting for the other members.",
-     "Writes through infra1 of prod are fast again. They were held up for 30 min."},
+     [](Scene& s) { s.assessment.members[2].lag = 0; }},
+    {"ApplyLag", set(Metric::kApplyLag, 1200), set(Metric::kApplyLag, 0)},
+    {"PendingProposals", set(Metric::kProposalsPending, 12), set(Metric::kProposalsPending, 0)},
     {"HeartbeatFailures", set(Metric::kHeartbeatFailureRate, 0.2),
-     set(Metric::kHeartbeatFailureRate, 0),
-     "The leader infra1 of prod is sending heartbeats late (12 per minute), so the members may "
-     "elect a new leader.",
-     "infra1 of prod is no longer sending heartbeats late. They were late for 30 min."},
+     set(Metric::kHeartbeatFailureRate, 0)},
     {"SlowWatchers", set(Metric::kSlowWatchers, 3, Metric::kPendingEvents, 900),
-     set(Metric::kSlowWatchers, 0), "3 watchers on infra1 of prod are receiving events late.",
-     "The watchers on infra1 of prod are up to date again. They were late for 30 min."},
+     set(Metric::kSlowWatchers, 0)},
     {"CompactionStalled",
      [](Scene& s) {
        s.seen.members[0].metrics.emplace().process_start_time = 1e9;
        s.set(Metric::kRevision, 480'000).set(Metric::kCompactRevision, 0);
      },
-     set(Metric::kCompactRevision, 479'000),
-     "The cluster prod has never been compacted, so its database keeps growing.",
-     "The cluster prod was compacted. Compaction was overdue for 30 min."},
-    {"FdHigh", set(Metric::kOpenFds, 850, Metric::kMaxFds, 1000), set(Metric::kOpenFds, 100),
-     "infra1 of prod is using 85 % of its file descriptors, and will stop if it runs out.",
-     "infra1 of prod has enough file descriptors again. It was running low for 30 min."},
+     set(Metric::kCompactRevision, 479'000)},
+    {"FdHigh", set(Metric::kOpenFds, 850, Metric::kMaxFds, 1000), set(Metric::kOpenFds, 100)},
     {"DefragInProgress",
      [](Scene& s) { s.verdict(model::Check::kDefragmenting, model::Severity::kInfo); },
-     [](Scene& s) { s.assessment.verdicts.clear(); },
-     "infra1 of prod is not serving requests: its defragmentation is taking much longer than "
-     "expected.",
-     "The defragmentation of infra1 of prod has ended. It was overdue for 20 min."},
+     [](Scene& s) { s.assessment.verdicts.clear(); }},
     {"BackupAge", [](Scene& s) { s.last_backup = s.now.wall - 40h; },
-     [](Scene& s) { s.last_backup = s.now.wall; }, "The newest backup of prod is 40 h old.",
-     "The cluster prod has a new backup. It was overdue for 30 min."},
+     [](Scene& s) { s.last_backup = s.now.wall; }},
     {"BackupFailing",
      [](Scene& s) {
        s.reported["BackupFailing"] = {{.summary = "The last 2 backups of prod failed: no space."}};
      },
-     [](Scene& s) { s.reported.clear(); }, "The last 2 backups of prod failed: no space.",
-     "Backups of prod are no longer failing. They failed for 30 min."},
+     [](Scene& s) { s.reported.clear(); }},
     {"BackupsMissing",
      [](Scene& s) {
        s.reported["BackupsMissing"] = {{.summary = "3 backups of prod have vanished from /b."}};
      },
-     [](Scene& s) { s.reported.clear(); }, "3 backups of prod have vanished from /b.",
-     "The missing backups of prod are back, or a day has passed. They were reported for 30 min."},
+     [](Scene& s) { s.reported.clear(); }},
     {"BackupDiskLow",
      [](Scene& s) { s.reported["BackupDiskLow"] = {{.summary = "The disk of prod lacks room."}}; },
-     [](Scene& s) { s.reported.clear(); }, "The disk of prod lacks room.",
-     "The backups of prod have enough disk space again. It was low for 30 min."},
+     [](Scene& s) { s.reported.clear(); }},
     {"BackupsShared",
      [](Scene& s) { s.reported["BackupsShared"] = {{.summary = "Two clusters are named prod."}}; },
-     [](Scene& s) { s.reported.clear(); }, "Two clusters are named prod.",
-     "No other cluster writes to the backups of prod any more. The folder was shared for 30 min."},
+     [](Scene& s) { s.reported.clear(); }},
     {"BackupsUnencrypted",
      [](Scene& s) { s.reported["BackupsUnencrypted"] = {{.summary = "Files of prod are plain."}}; },
-     [](Scene& s) { s.reported.clear(); }, "Files of prod are plain.",
-     "No backups of prod are waiting to be encrypted any more. They waited for 30 min."},
+     [](Scene& s) { s.reported.clear(); }},
     {"BackupsUnverified",
      [](Scene& s) {
        s.reported["BackupsUnverified"] = {{.summary = "The backups of prod cannot be verified."}};
      },
-     [](Scene& s) { s.reported.clear(); }, "The backups of prod cannot be verified.",
-     "Verification of the backups of prod is no longer blocked. It was blocked for 30 min."},
+     [](Scene& s) { s.reported.clear(); }},
     {"NamespaceDeleted",
      [](Scene& s) {
        s.reported["NamespaceDeleted"] = {
            {.subject = "infra", .summary = "The namespace infra was deleted from prod."}};
      },
-     [](Scene& s) { s.reported.clear(); }, "The namespace infra was deleted from prod.",
-     "The deletion of the namespace infra from prod is no longer reported. `etcd-monitor ctl "
-     "deletions` shows how to undo it."},
+     [](Scene& s) { s.reported.clear(); }},
     {"ChangeLogShort",
      [](Scene& s) { s.reported["ChangeLogShort"] = {{.summary = "The log of prod lacks room."}}; },
-     [](Scene& s) { s.reported.clear(); }, "The log of prod lacks room.",
-     "The change log of prod has enough room again. It lacked room for 30 min."},
+     [](Scene& s) { s.reported.clear(); }},
     {"ChangeLogStalled",
      [](Scene& s) {
        s.reported["ChangeLogStalled"] = {{.summary = "The change log of prod has stalled: full."}};
      },
-     [](Scene& s) { s.reported.clear(); }, "The change log of prod has stalled: full.",
-     "The change log of prod is no longer stalled. It stalled for 30 min."},
+     [](Scene& s) { s.reported.clear(); }},
     {"BenchmarkRegression", [](Scene& s) { s.benchmark = {52, "P99 6.12 ms, was 4.03 ms"}; },
-     [](Scene& s) { s.benchmark = {0, ""}; },
-     "The scheduled benchmark of prod is 52 % worse than before: P99 6.12 ms, was 4.03 ms.",
-     "The benchmark of prod is back to its previous level. It was worse for 30 min."},
+     [](Scene& s) { s.benchmark = {0, ""}; }},
     {"Anomaly",
      [](Scene& s) {
        s.reported["Anomaly"] = {{.subject = "WAL fsync of m2",
                                  .severity = model::Severity::kInfo,
                                  .summary = "Unusual values in prod: WAL fsync of m2 (48 ms)."}};
      },
-     [](Scene& s) { s.reported.clear(); }, "Unusual values in prod: WAL fsync of m2 (48 ms).",
-     "The values of prod are back to normal, or have become the new baseline. That took 30 min."},
+     [](Scene& s) { s.reported.clear(); }},
     {"ErrorBudget",
      [](Scene& s) {
        s.reported["ErrorBudget"] = {
            {.subject = "availability", .summary = "The cluster prod often loses quorum briefly."}};
      },
-     [](Scene& s) { s.reported.clear(); }, "The cluster prod often loses quorum briefly.",
-     "The error budget for the availability of prod is back on track. It was being used up too "
-     "fast for 30 "
-     "min."},
+     [](Scene& s) { s.reported.clear(); }},
     {"PrefixGrowth",
      [](Scene& s) {
        s.reported["PrefixGrowth"] = {describe_growth({.prefix = "/registry/pods/",
@@ -185,101 +144,54 @@ const std::vector<TextCase> kTextCases = {
                                                       .quota = 8.59e9},
                                                      "prod")};
      },
-     [](Scene& s) { s.reported.clear(); },
-     "The database of prod is filling up with pods: 850 MB more within a day, 9.9 % of the quota.",
-     "The database of prod is no longer filling up with pods. It grew too fast for 30 min."},
+     [](Scene& s) { s.reported.clear(); }},
     {"KnownBadVersion", [](Scene& s) { s.seen.members[0].status->version = "3.5.16"; },
-     [](Scene& s) { s.seen.members[0].status->version = "3.6.99"; },
-     "The cluster prod runs etcd 3.5.16, which has 22 known bugs, including 7 security issues. "
-     "Upgrade to 3.5.37.",
-     "No member of prod runs etcd 3.5.16 any more. It was reported for 30 min."},
-    {"LeaderChanges", change_leader, [](Scene&) {},
-     "The leader of prod has changed 5 times within 8 minutes.",
-     "The leader of prod is stable again. It changed 5 times within 8 minutes."},
-    {"etcdMembersDown", [](Scene& s) { lose_member(s); }, recover, "infra3 of prod is down.",
-     "All members of prod are up again. Some were down for 30 min."},
-    {"etcdInsufficientMembers", [](Scene& s) { lose_member(s, 2); }, recover,
-     "The cluster prod is down: only 1 of its 3 members is up, and 2 are needed.",
-     "The cluster prod is available again. It was down for 30 min."},
-    {"etcdNoLeader", set(Metric::kHasLeader, 0), set(Metric::kHasLeader, 1),
-     "infra1 of prod has no leader, so writes through it fail.",
-     "infra1 of prod has a leader again. It was without one for 30 min."},
-    {"etcdHighNumberOfLeaderChanges", change_leader, recover,
-     "The leader of prod has changed 5 times within 8 minutes.",
-     "The leader of prod is stable again. It changed too often for 30 min."},
+     [](Scene& s) { s.seen.members[0].status->version = "3.6.99"; }},
+    {"LeaderChanges", change_leader, [](Scene&) {}},
+    {"etcdMembersDown", [](Scene& s) { lose_member(s); }, recover},
+    {"etcdInsufficientMembers", [](Scene& s) { lose_member(s, 2); }, recover},
+    {"etcdNoLeader", set(Metric::kHasLeader, 0), set(Metric::kHasLeader, 1)},
+    {"etcdHighNumberOfLeaderChanges", change_leader, recover},
     {"etcdHighNumberOfFailedGRPCRequests", set(Metric::kErrorRatio, 0.1, Metric::kRequestRate, 100),
-     set(Metric::kErrorRatio, 0), "10 % of the requests to infra1 of prod are failing.",
-     "Requests to infra1 of prod are succeeding again. The error rate was high for 30 min."},
-    {"etcdGRPCRequestsSlow", set(Metric::kServerReadP99, 1.03), set(Metric::kServerReadP99, 0.01),
-     "infra1 of prod is slow: p99 request latency is 1 s (limit 0.15 s).",
-     "infra1 of prod is fast again. It was slow for 30 min."},
-    {"etcdMemberCommunicationSlow", set(Metric::kPeerRttP99, 0.3), set(Metric::kPeerRttP99, 0.01),
-     "infra1 of prod has high latency to a peer: p99 round-trip time is 0.3 s (limit "
-     "0.15 s).",
-     "infra1 of prod has normal latency to its peers again. It was high for 30 min."},
+     set(Metric::kErrorRatio, 0)},
+    {"etcdGRPCRequestsSlow", set(Metric::kServerReadP99, 1.03), set(Metric::kServerReadP99, 0.01)},
+    {"etcdMemberCommunicationSlow", set(Metric::kPeerRttP99, 0.3), set(Metric::kPeerRttP99, 0.01)},
     {"etcdHighNumberOfFailedProposals", set(Metric::kProposalsFailedRate, 5.6),
-     set(Metric::kProposalsFailedRate, 0),
-     "Writes through infra1 of prod are failing: 5.6 per second.",
-     "Writes through infra1 of prod are succeeding again. The error rate was high for 30 min."},
-    {"etcdHighFsyncDurations", set(Metric::kWalFsyncP99, 1.88), set(Metric::kWalFsyncP99, 0.002),
-     "The disk of infra1 of prod is slow: p99 fsync latency is 1.9 s (limit 1 s).",
-     "The disk of infra1 of prod is fast again. It was slow for 30 min."},
+     set(Metric::kProposalsFailedRate, 0)},
+    {"etcdHighFsyncDurations", set(Metric::kWalFsyncP99, 1.88), set(Metric::kWalFsyncP99, 0.002)},
     {"etcdHighCommitDurations", set(Metric::kBackendCommitP99, 0.3),
-     set(Metric::kBackendCommitP99, 0.002),
-     "The disk of infra1 of prod is slow: p99 commit latency is 0.3 s (limit 0.25 s).",
-     "The disk of infra1 of prod is fast again. It was slow for 30 min."},
+     set(Metric::kBackendCommitP99, 0.002)},
     {"etcdDatabaseQuotaLowSpace", set(Metric::kDbSize, 2.06e9, Metric::kDbQuota, 2.147e9),
-     set(Metric::kDbSize, 1e9), "The database of prod is 96 % full: 2.1 GB of 2.1 GB.",
-     "The database of prod has space again: 1 GB of 2.1 GB. It was nearly full for 30 min."},
+     set(Metric::kDbSize, 1e9)},
     {"etcdExcessiveDatabaseGrowth", set(Metric::kDbSizeIn4h, 2.9e9, Metric::kDbQuota, 2.147e9),
-     set(Metric::kDbSizeIn4h, 1e9),
-     "The database of prod will be full within 4 hours at the current growth rate.",
-     "The database of prod is no longer growing fast. It grew too fast for 30 min."},
+     set(Metric::kDbSizeIn4h, 1e9)},
     {"etcdDatabaseHighFragmentationRatio", set(Metric::kDbSizeInUse, 3e8, Metric::kDbSize, 1e9),
-     set(Metric::kDbSize, 3.1e8),
-     "Only 30 % of the database file of infra1 of prod is in use: 300 MB of 1 GB.",
-     "The database file of infra1 of prod is no longer fragmented. It was fragmented for 30 min."},
-    {"FsyncSlow", set(Metric::kWalFsyncP99, 0.012), set(Metric::kWalFsyncP99, 0.002),
-     "The disk of infra1 of prod is slow: p99 fsync latency is 12 ms (limit 10 ms).",
-     "The disk of infra1 of prod is fast again. It was slow for 30 min."},
-    {"CommitSlow", set(Metric::kBackendCommitP99, 0.03), set(Metric::kBackendCommitP99, 0.002),
-     "The disk of infra1 of prod is slow: p99 commit latency is 30 ms (limit 25 ms).",
-     "The disk of infra1 of prod is fast again. It was slow for 30 min."},
+     set(Metric::kDbSize, 3.1e8)},
+    {"FsyncSlow", set(Metric::kWalFsyncP99, 0.012), set(Metric::kWalFsyncP99, 0.002)},
+    {"CommitSlow", set(Metric::kBackendCommitP99, 0.03), set(Metric::kBackendCommitP99, 0.002)},
     {"QuotaSteps",
      [](Scene& s) {
        s.set(Metric::kDbSize, 1.89e9).set(Metric::kDbQuota, 2.147e9);
        const auto now = s.now.wall;
        s.forecasts.db_full = model::LimitForecast{.earliest = now + 3h, .latest = now + 6h};
      },
-     set(Metric::kDbSize, 1e9),
-     "The database of prod is 88 % full: 1.9 GB of 2.1 GB. It will probably be full in "
-     "3 to 6 hours.",
-     "The database of prod has space again: 1 GB of 2.1 GB. It was low on space for 30 min."},
+     set(Metric::kDbSize, 1e9)},
     {"HighLatency", [](Scene& s) { s.members[0].read_probe_median_1m_ms = 150; },
-     [](Scene& s) { s.members[0].read_probe_median_1m_ms = 2; },
-     "infra1 of prod is slow: median read latency is 0.15 s (limit 0.1 s).",
-     "infra1 of prod is fast again. It was slow for 30 min."},
-    {"DatabaseSize", set(Metric::kDbSize, 7.6e9), set(Metric::kDbSize, 1e9),
-     "The database of prod has reached 88 % of its limit: 7.6 GB of 8.6 GB.",
-     "The database of prod has space again. It was low on space for 30 min."},
+     [](Scene& s) { s.members[0].read_probe_median_1m_ms = 2; }},
+    {"DatabaseSize", set(Metric::kDbSize, 7.6e9), set(Metric::kDbSize, 1e9)},
     {"AvailableNodes",
      [](Scene& s) {
        s.thresholds.min_available_nodes = 3;
        lose_member(s);
      },
-     recover, "Only 2 of the 3 members of prod are up, fewer than the required 3.",
-     "Enough members of prod are up again. Too few were up for 30 min."},
+     recover},
     {"DeadRule",
      [](Scene& s) {
        for (auto& member : s.seen.members) member.scrape = model::ProbeOutcome{};
        for (auto& member : s.members) member.scrapes = 3;
      },
-     set(Metric::kProposalsPending, 0),
-     "The rule PendingProposals has no data from prod, so it cannot fire.",
-     "The rule PendingProposals has data from prod again. It had none for 21 min."},
-    {"QuorumAtRisk", [](Scene& s) { lose_member(s); }, recover,
-     "infra3 of prod is down. The cluster still works, but stops if one more member fails.",
-     "The cluster prod can tolerate a member failure again. It had no redundancy for 30 min."},
+     set(Metric::kProposalsPending, 0)},
+    {"QuorumAtRisk", [](Scene& s) { lose_member(s); }, recover},
 };
 
 class Texts : public testing::TestWithParam<TextCase> {};
@@ -293,7 +205,7 @@ TEST_P(Texts, FiringAndResolved) {
     if (rules.empty() || rules[0].rule->name != name)
       rules.push_back({find_rule(name), find_rule(name)->tuning});
   }
-  Engine engine("prod", rules);
+  WordedEngine engine("prod", rules);
   std::string fires;
   std::string ends;
   const auto step = [&] {
@@ -319,8 +231,7 @@ TEST_P(Texts, FiringAndResolved) {
     scene.advance(time);
     step();
   }
-  EXPECT_EQ(fires, tested.fires);
-  EXPECT_EQ(ends, tested.ends);
+  expect_transcript("rules", {fires, ends});
   for (const auto* text : {&fires, &ends}) EXPECT_EQ(text_fault(*text, "prod", "infra"), "");
 }
 
@@ -486,7 +397,7 @@ TEST(Texts, AMemberThatLeftHasNoProblem) {
 TEST(Texts, AnAlertDoesNotResolveWhileSomethingWorseHidesItsProblem) {
   auto scene = Scene::of(3);
   const auto* const rule = find_rule("QuorumAtRisk");
-  Engine engine("prod", {{rule, rule->tuning}});
+  WordedEngine engine("prod", {{rule, rule->tuning}});
   lose_member(scene);
   (void)engine.step(scene.now, scene.input());
   scene.advance(6min);
@@ -522,7 +433,7 @@ TEST(Texts, UsersRulesKeepTheirOwnWords) {
 TEST(Texts, AnOutageLastsUntilTheRestoredClusterResponds) {
   auto scene = Scene::of(3);
   const auto* const rule = find_rule("QuorumLost");
-  Engine engine("prod", {{rule, rule->tuning}});
+  WordedEngine engine("prod", {{rule, rule->tuning}});
   std::string last;
   const auto run = [&](int seconds) {
     for (; seconds > 0; --seconds) {

@@ -51,7 +51,7 @@ std::vector<Rule> trend_rules() {
        .ended = {Condition::kNone,
                  "The values of {cluster} are back to normal, or have become the new baseline. "
                  "That took {duration}."},
-       .next = on_monitor("See what else happened at that time.", "etcd-monitor explain")},
+       .next = with_command("See what else happened at that time.", {Verb::kExplain})},
       {.name = kErrorBudget,
        .help = "An error budget is being used up too fast by problems that no other alert reports.",
        .tuning = after(0s, 60s),
@@ -63,8 +63,8 @@ std::vector<Rule> trend_rules() {
        .ended = {Condition::kNone,
                  "The error budget for the {subject} of {cluster} is back on track. It was being "
                  "used up too fast for {duration}."},
-       .next = on_monitor("Find out what happened each time: elections, restarts, slow disks.",
-                          "etcd-monitor history events --from=6h")},
+       .next = with_command("Find out what happened each time: elections, restarts, slow disks.",
+                            {Verb::kHistoryEvents, {model::flag("from", "6h")}})},
   };
 }
 

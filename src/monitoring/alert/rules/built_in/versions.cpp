@@ -68,9 +68,9 @@ std::vector<Rule> version_rules() {
        .ended = {Condition::kClusterWorks,
                  "The members of {cluster} run matching versions again. They differed for "
                  "{duration}."},
-       .next = on_cluster("Finish the upgrade: one member at a time, the leader last, and wait "
-                          "until each is healthy.",
-                          kStatusCommand),
+       .next = with_command("Finish the upgrade: one member at a time, the leader last, and wait "
+                            "until each is healthy.",
+                            as_table(Verb::kCtlEndpointStatus)),
        .relations = {.caused_by_maintenance = true, .cause = CauseKind::kChange},
        .gap = Gap::kHistory},
       {.name = "KnownBadVersion",
@@ -81,9 +81,9 @@ std::vector<Rule> version_rules() {
                    .past = {"The members ran a release with known bugs."}},
        .ended = {Condition::kAnyMemberAnswers,
                  "No member of {cluster} runs {subject} any more. It was reported for {duration}."},
-       .next = on_cluster("Plan the upgrade of {member}: save a snapshot first, then upgrade one "
-                          "member at a time, the leader last.",
-                          kStatusCommand)},
+       .next = with_command("Plan the upgrade of {member}: save a snapshot first, then upgrade one "
+                            "member at a time, the leader last.",
+                            as_table(Verb::kCtlEndpointStatus))},
   };
 }
 

@@ -8,15 +8,12 @@
 
 #include <fmt/format.h>
 
-#include "alert/problem/problem.hpp"
+#include "alert/rules/impact.hpp"
 #include "alert/rules/rule.hpp"
 #include "alert/words/advice/steps.hpp"
-#include "alert/words/headline/headline.hpp"
 #include "base/printable_text.hpp"
 
 namespace etcdmon::alert {
-
-using model::Advice;
 
 namespace {
 
@@ -26,21 +23,21 @@ struct NoticeRow {
 };
 
 // For findings that cause no alert. Those of rules are in their declarations.
-constexpr std::array kNotices = std::to_array<NoticeRow>({
+const std::array kNotices = std::to_array<NoticeRow>({
     {model::Check::kDefragmenting,
      {.text = "Wait until {member} has finished. Do not restart it or defragment another member in "
               "the meantime."}},
     {model::Check::kMemberRestarted,
      {.text = "If this restart was not planned, check the log for the reason.",
-      .command = "{log}"}},
-    {model::Check::kAdvertisedUnreachable, {.make = &correct_client_url}},
+      .place = Place::kLog}},
+    {model::Check::kAdvertisedUnreachable, {Procedure::kCorrectClientUrl}},
     {model::Check::kGatewayOff,
      {.text = "If a client needs the gateway, set `enable-grpc-gateway: true` on every member, and "
               "restart them one at a time."}},
     {model::Check::kPossibleLeak,
      {.text = "Find the client that does not release them: start with those that were deployed "
               "when the growth began. This command counts the connections of each client.",
-      .command = kConnectionsCommand}},
+      .script = kConnectionsCommand}},
     {model::Check::kLoadBalancer,
      {.text = "This is not urgent. Configure the members' own addresses as endpoints, so that the "
               "monitor works without the load balancer."}},
@@ -72,38 +69,72 @@ std::string value_of_placeholder(std::string_view name, const AdviceCase& about)
   return name == "client_port" && member != nullptr ? listening_port(*member) : std::string();
 }
 
-Advice next_step_of(const RuleAdvice& next, const AdviceCase& about) {
-  constexpr std::string_view kLog = "{log}";
-  if (next.make != nullptr) return next.make(about);
-  if (next.for_member != nullptr) {
-    const auto* const own = member_in(about);
-    return own == nullptr ? start_missing_voters(about) : next.for_member(about, *own);
-  }
-  auto text = fill_placeholders(next.text, about);
-  const auto* const member = member_or_leader(about);
-  const bool reads_log = next.command.starts_with(kLog);
-  if (reads_log && member != nullptr)
-    return read_log(about.facts, *member, std::move(text), 200, next.command.substr(kLog.size()));
-  if (reads_log || next.command.empty()) return {.text = std::move(text)};
-  if (next.place == Place::kCluster)
-    return own_step(about, std::move(text), {for_cluster(about, std::string(next.command))});
-  const auto member_host = member == nullptr ? std::string() : member->host;
-  return look_on(next.place == Place::kMonitor ? about.access.monitor_host : member_host,
-                 std::move(text), fill_placeholders(next.command, about));
+// If the member is not known, the step is to start those that are missing.
+template <Step (*kStep)(const AdviceCase&, const AdvisedMember&)>
+Step for_member(const AdviceCase& about) {
+  const auto* const own = member_in(about);
+  return own == nullptr ? start_missing_voters(about) : kStep(about, *own);
 }
 
-// On a monitor with several clusters, these commands would fail or show all of them.
-Advice with_cluster_flag(Advice advice, const std::string& cluster) {
-  constexpr std::array<std::string_view, 4> kOfOneCluster{"explain ", "history ", "repair ",
-                                                          "rules list "};
-  const auto line = advice.command + " ";
-  const auto is_run = [&line](std::string_view command) {
-    return line.starts_with(fmt::format("etcd-monitor {}", command));
-  };
-  if (!cluster.empty() && std::ranges::any_of(kOfOneCluster, is_run) &&
-      line.find(" --cluster=") == std::string::npos)
-    advice.command += " --cluster=" + shell_word(cluster);
-  return advice;
+// clang-format off
+Step follow(Procedure procedure, const AdviceCase& about) {
+  using enum Procedure;
+  switch (procedure) {
+    case kAddMembersAgain: return add_members_again(about);
+    case kCompactOnce: return compact_once(about);
+    case kCorrectClientUrl: return correct_client_url(about);
+    case kCorrectLogin: return correct_login(about);
+    case kCorrectRule: return correct_rule(about);
+    case kDefragmentMember: return defragment_member(about);
+    case kEndGrowth: return end_growth(about);
+    case kFindCorruptMember: return find_corrupt_member(about);
+    case kFindCrashReason: return for_member<find_crash_reason>(about);
+    case kFindFailingRequests: return for_member<find_failing_requests>(about);
+    case kFindFrozenWatcher: return find_frozen_watcher(about);
+    case kFindRejectedClient: return find_rejected_client(about);
+    case kFindStoppedClients: return find_stopped_clients(about);
+    case kFindWhyConnectionsFail: return for_member<find_why_connections_fail>(about);
+    case kFindWhyMemberFails: return find_why_member_fails(about);
+    case kFindWhySlow: return find_why_slow(about);
+    case kFreeSpace: return free_space(about);
+    case kFreeSpaceAndDisarm: return free_space_and_disarm(about);
+    case kLookAtDisk: return look_at_disk(about);
+    case kLookAtHungMember: return for_member<look_at_hung_member>(about);
+    case kMakeBackup: return make_backup(about);
+    case kPromoteLearner: return promote_learner(about);
+    case kReadMetricsPage: return for_member<read_metrics_page>(about);
+    case kRecoverData: return recover_data(about);
+    case kRenewCertificate: return renew_certificate(about);
+    case kRepairLinks: return repair_links(about);
+    case kRestartClients: return restart_clients(about);
+    case kSaveBothLeaders: return save_both_leaders(about);
+    case kSaveEachCluster: return save_each_cluster(about);
+    case kSaveMemberWithOtherData: return save_member_with_other_data(about);
+    case kStartMember: return for_member<start_member>(about);
+    case kStartMissingVoters: return start_missing_voters(about);
+    case kStartOrRemoveUnstarted: return for_member<start_or_remove_unstarted>(about);
+    case kTestEndpoint: return test_endpoint(about);
+    case kTestMonitorsNetwork: return test_monitors_network(about);
+    case kTestPathToLeader: return test_path_to_leader(about);
+    case kTestReads: return for_member<test_reads>(about);
+    case kNone: break;
+  }
+  return {};
+}
+// clang-format on
+
+Step declared_step(const RuleAdvice& next, const AdviceCase& about) {
+  if (next.procedure != Procedure::kNone) return follow(next.procedure, about);
+  auto text = fill_placeholders(next.text, about);
+  if (next.command) return own_step(std::move(text), {for_cluster(about, *next.command)});
+  const auto* const member = member_or_leader(about);
+  if (next.place == Place::kLog) {
+    if (member == nullptr) return {.instruction = std::move(text)};
+    return read_log(about.facts, *member, std::move(text), 200, next.script);
+  }
+  const auto member_host = member == nullptr ? std::string() : member->host;
+  return look_on(next.place == Place::kMonitor ? about.access.monitor_host : member_host,
+                 std::move(text), fill_placeholders(next.script, about));
 }
 
 // The present diagnosis of the alert's cause, which next steps quote. nullptr: it blames no member.
@@ -161,40 +192,54 @@ std::vector<std::string> answering_urls(const AdviceFacts& facts) {
   return facts.endpoints;
 }
 
-OwnCommand for_cluster(const AdviceCase& about, std::string command) {
+model::Command for_cluster(const AdviceCase& about, model::Command command) {
   const auto& facts = about.facts;
-  const auto urls = answering_urls(facts);
+  const auto& verb = definition_of(command.verb);
+  if (verb.needs_cluster_name && !facts.cluster.empty())
+    command.arguments.push_back(model::flag("cluster", facts.cluster));
+  auto urls = answering_urls(facts);
   const auto is_configured = [&facts](const std::string& url) {
     return std::ranges::count(facts.endpoints, url) > 0;
   };
   const auto is_hidden = [&is_configured](const AdvisedMember& member) {
     return member.state.responds() && !member.advertises_url && !is_configured(member.url);
   };
-  bool names_members = needs_endpoints(about.access, command);
-  if (command.starts_with("ctl endpoint ")) {
-    // It asks each endpoint, and `--cluster` would need a quorum.
+  bool names_members = needs_endpoints(about.access, command.verb);
+  if (verb.asks_each_endpoint) {
+    // `--cluster` would need a quorum.
     names_members |= !std::ranges::is_permutation(urls, facts.endpoints);
-  } else if (command.starts_with("ctl ")) {
+  } else if (verb.family == model::CommandFamily::kCtl) {
     names_members |= !facts.dead_endpoints.empty() || !is_only_cluster(facts) ||
                      std::ranges::any_of(facts.members, is_hidden);
-  } else if (command.starts_with("member ")) {
+  } else if (verb.needs_root_role) {
+    // `member` finds the others through any endpoint that answers.
     names_members |= facts.dead_endpoints == facts.endpoints;
   }
-  return {std::move(command), names_members ? endpoints_flag(urls) : std::string()};
+  if (names_members) command.endpoints = std::move(urls);
+  return command;
 }
 
-Advice own_step(const AdviceCase& about, std::string text, const std::vector<OwnCommand>& commands,
-                std::string_view touches) {
-  return {.text = std::move(text),
-          .host = own_command_host(about.access),
-          .command = own_commands(about.access, commands),
-          .touches = std::string(touches)};
+Step look_on(std::vector<std::string> hosts, std::string text, std::string lines) {
+  if (lines.empty()) return {.instruction = std::move(text)};
+  return {.instruction = std::move(text),
+          .script = {std::move(hosts), std::move(lines)},
+          .touches = "nothing"};
 }
 
-Advice with_fallback(const AdviceCase& about, Advice step, std::string_view condition,
-                     std::string command) {
-  step.then = fmt::format("{}, run{}:", condition, own_command_place(about.access));
-  step.then_command = own_commands(about.access, {for_cluster(about, std::move(command))});
+Step look_on(std::string_view host, std::string text, std::string lines) {
+  return look_on(std::vector(host.empty() ? 0U : 1U, std::string(host)), std::move(text),
+                 std::move(lines));
+}
+
+Step after_cause(std::string cause, Step step) {
+  if (!step.cause.empty()) step.instruction.insert(0, step.cause + ' ');
+  step.cause = std::move(cause);
+  return step;
+}
+
+Step with_fallback(const AdviceCase& about, Step step, std::string condition,
+                   model::Command command) {
+  step.then = {std::move(condition), {for_cluster(about, std::move(command))}};
   return step;
 }
 
@@ -223,17 +268,16 @@ std::string listening_port(const AdvisedMember& member) {
   return is_published || port.empty() ? "2379" : port;
 }
 
-Advice advise(const AdviceCase& about) {
+model::Advice advise(const AdviceCase& about) {
   const auto* const next = find_advice(about.rule);
   if (next == nullptr) return {};
   auto step = save_last_copy(about);
   if (!step) step = end_cause(about);
   if (!step) step = end_outage(about);
   if (!step) step = end_stated_cause(about);
-  if (!step) step = next_step_of(*next, about);
-  auto advice = with_cluster_flag(or_accept_loss(about, *std::move(step)), about.facts.cluster);
-  return fit_to_host(with_monitor_settings(std::move(advice), about.access), about.facts,
-                     about.access);
+  if (!step) step = declared_step(*next, about);
+  return to_advice(fit_to_host(or_accept_loss(about, *std::move(step)), about.facts, about.access),
+                   about.access);
 }
 
 std::string title_for(const model::Alert& alert, const AdviceFacts& facts) {

@@ -8,6 +8,7 @@
 
 #include "alert/cause/facts.hpp"
 #include "alert/engine/step_key.hpp"
+#include "alert/words/command/access.hpp"
 #include "model/advice.hpp"
 #include "model/alert.hpp"
 

@@ -10,6 +10,7 @@
 #include "alert/rules/rule.hpp"
 #include "alert/words/advice/testing/advised_cluster.hpp"
 #include "base/etcd_error.hpp"
+#include "base/testing/transcript.hpp"
 #include "model/testing/all_checks.hpp"
 
 namespace etcdmon::alert {
@@ -101,343 +102,137 @@ void uses_certificates_and_login(AdvisedCluster& cluster) {
   cluster.access.has_root_login = false;
 }
 
-const std::string kIfNotUp =
-    "\nIf etcd does not come up, run: etcd-monitor check --hosts --config=/c";
-
 struct StepCase {
+  const char* variant;  ///< follows the rule in the name of the case
   const char* rule;
   const char* member;
   std::function<void(AdvisedCluster&)> change;
-  std::string expected;
   const char* subject = "";
-  friend std::ostream& operator<<(std::ostream& os, const StepCase& c) { return os << c.rule; }
+  friend std::ostream& operator<<(std::ostream& os, const StepCase& c) {
+    return os << c.rule << c.variant;
+  }
 };
 
 const std::vector<StepCase> kSteps = {
-    {"MemberUnreachable", "s3", s3_is_down,
-     "Start s3, and do not restart anything else.\n"
-     "10.0.0.3$ systemctl start etcd\n(s3 only)" +
-         kIfNotUp},
-    {"MemberUnreachable", "s3",
+    {"Stopped", "MemberUnreachable", "s3", s3_is_down},
+    {"OnKubeadm", "MemberUnreachable", "s3",
      [](AdvisedCluster& cluster) {
        cluster.down("s3").facts.run_by = &distribution::find("kubeadm");
-     },
-     "Start s3, and do not restart anything else.\n"
-     "10.0.0.3$ systemctl start kubelet\n(s3 only)" +
-         kIfNotUp},
-    {"QuorumAtRisk", "", s3_is_down,
-     "Start s3, and do not restart anything else.\n"
-     "10.0.0.3$ systemctl start etcd\n(s3 only)" +
-         kIfNotUp},
-    {"MemberUnreachable", "s3",
+     }},
+    {"", "QuorumAtRisk", "", s3_is_down},
+    {"OnlyForTheMonitor", "MemberUnreachable", "s3",
      [](AdvisedCluster& cluster) {
        cluster.down("s3", Cause::kTimeout);
        cluster["s3"].runs = true;
-     },
-     "s3 is up: its peers can reach it. Repair the network between this monitor and s3, and do not "
-     "restart it.\n"
-     "mon$ nc -vz -w 3 10.0.0.3 2379\n"
-     "(nothing)"},
-    {"MemberUnreachable", "s3", s3_is_gone,
-     "Start the host of s3, and do not restart any other member. If the host is permanently lost, "
-     "replace the "
-     "member with this command, which also prints how to start etcd on the new host. If its "
-     "address is different, add `--peer-urls=URL`.\n"
-     "mon$ etcd-monitor member replace a3 --config=/c\n"
-     "(the member list: s3 leaves the cluster)"},
-    {"MemberUnreachable", "s3",
+     }},
+    {"ForGood", "MemberUnreachable", "s3", s3_is_gone},
+    {"ForGoodOnKubeadmWithALogin", "MemberUnreachable", "s3",
      [](AdvisedCluster& cluster) {
        s3_is_gone(cluster);
        cluster.facts.run_by = &distribution::find("kubeadm");
        cluster.access.root_user = "root";
        cluster.access.has_root_login = false;
-     },
-     "Start the host of s3, and do not restart any other member. If the host is permanently lost, "
-     "remove the "
-     "member with this command. Then delete its Kubernetes node, and add a new one with `kubeadm "
-     "join --control-plane`.\n"
-     "mon$ (read -rsp 'Password of root: ' ETCD_MONITOR_PASSWORD; echo; export "
-     "ETCD_MONITOR_PASSWORD\n"
-     "etcd-monitor member remove a3 --endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379 "
-     "--user=root)\n"
-     "(the member list: s3 leaves the cluster)"},
-    {"QuorumLost", "", majority_is_down,
-     "Start s2 and s3, and do not restart anything else. Do not delete any data, and do not add or "
-     "remove members.\n"
-     "10.0.0.2 and 10.0.0.3$ systemctl start --no-block etcd\n(s2 and s3 only)" +
-         kIfNotUp},
-    {"QuorumLost", "",
+     }},
+    {"", "QuorumLost", "", majority_is_down},
+    {"ByHungMembers", "QuorumLost", "",
      [](AdvisedCluster& cluster) {
        majority_is_down(cluster);
        for (const auto* name : {"s2", "s3"}) cluster[name].reach = model::Reach::kHung;
-     },
-     "Restart s2 and s3, which are hanging. Do not restart anything else. Do not delete any data, "
-     "and do not add or remove members.\n"
-     "10.0.0.2 and 10.0.0.3$ systemctl restart --no-block etcd\n(s2 and s3 only)\n"
-     "If etcd does not come up, read its log: journalctl -u etcd -n 20 --no-pager"},
-    {"QuorumLost", "",
+     }},
+    {"BySilentHosts", "QuorumLost", "",
      [](AdvisedCluster& cluster) {
        cluster.down("s2", Cause::kTimeout).down("s3", Cause::kTimeout).facts.has_quorum = false;
-     },
-     "Start s2 and s3, and do not restart anything else. Do not delete any data, and do not "
-     "add or remove members.\n"
-     "10.0.0.2 and 10.0.0.3$ systemctl start --no-block etcd\n(s2 and s3 only)" +
-         kIfNotUp},
-    {"MemberUnreachable", "s3",
-     [](AdvisedCluster& cluster) { cluster.down("s3", Cause::kTimeout); },
-     "Start the host of s3 or repair its network, then start etcd there. Do not restart anything "
-     "else.\n"
-     "10.0.0.3$ systemctl start etcd\n(s3 only)" +
-         kIfNotUp},
-    {"QuorumLost", "", no_leader,
-     "Test the peer ports from each of these hosts, then look at the disks. Do not restart "
-     "anything or delete any data.\n"
-     "10.0.0.1, 10.0.0.2 and 10.0.0.3$ nc -vz -w 3 10.0.0.1 2380; nc -vz -w 3 10.0.0.2 2380; nc "
-     "-vz "
-     "-w 3 10.0.0.3 2380\n"
-     "(nothing)"},
-    {"MemberUnreachable", "s3", runs_but_fails_with(Cause::kTls),
-     "s3 is up: its peers can reach it. It requires TLS: give this monitor the certificates with "
-     "`--cacert`, `--cert` and `--key`.\n"
-     "mon$ openssl s_client -connect 10.0.0.3:2379 </dev/null 2>/dev/null | openssl x509 -noout "
-     "-subject -issuer -dates -ext subjectAltName\n"
-     "(nothing)"},
-    {"MemberUnreachable", "s3", runs_but_fails_with(Cause::kDns, "http://etcd-2.etcd:2379"),
-     "s3 is up: its peers can reach it. This monitor cannot resolve its host name: add a reachable "
-     "address for the member to this monitor's endpoints.\n"
-     "mon$ getent hosts etcd-2.etcd\n"
-     "(nothing)"},
-    {"MemberUnreachable", "s3", runs_but_fails_with(Cause::kRefused, "http://localhost:2379"),
-     "s3 is up: its peers can reach it. It advertises http://localhost:2379, which only its own "
-     "machine "
-     "can use: add a reachable address for it to this monitor's endpoints.\n"
-     "mon$ nc -vz -w 3 10.0.0.3 2379\n"
-     "(nothing)"},
-    {"EndpointUnusable", "",
+     }},
+    {"WithASilentHost", "MemberUnreachable", "s3",
+     [](AdvisedCluster& cluster) { cluster.down("s3", Cause::kTimeout); }},
+    {"WithAllRunning", "QuorumLost", "", no_leader},
+    {"WithoutCertificates", "MemberUnreachable", "s3", runs_but_fails_with(Cause::kTls)},
+    {"WithoutDns", "MemberUnreachable", "s3",
+     runs_but_fails_with(Cause::kDns, "http://etcd-2.etcd:2379")},
+    {"AtALocalAddress", "MemberUnreachable", "s3",
+     runs_but_fails_with(Cause::kRefused, "http://localhost:2379")},
+    {"AtAProxy", "EndpointUnusable", "",
      [](AdvisedCluster& cluster) { cluster.facts.grpc_proxies = {"http://10.0.0.9:23790"}; },
-     "Configure the client URLs of the members as endpoints, instead of this proxy. This command "
-     "shows them after `--endpoints`.\n"
-     "10.0.0.9$ ps -ww -o args -C etcd | grep grpc-proxy\n"
-     "(nothing)",
      "http://10.0.0.9:23790"},
-    {"LearnerNotPromoted", "s3", as_it_is,
-     "Promote s3 with this command.\n"
-     "mon$ etcd-monitor ctl --config=/c member promote a3\n"
-     "(the member list: s3 becomes a voting member)\n"
-     "To remove it instead, run: etcd-monitor member remove a3 --config=/c"},
-    {"Partition", "",
+    {"", "LearnerNotPromoted", "s3", as_it_is},
+    {"AfterAMove", "Partition", "",
      [](AdvisedCluster& cluster) {
        // At first, only one of its links is known to be cut.
        cluster.facts.cut_links = {{cluster["s2"].id, cluster["s3"].id}};
        cluster["s3"].url = "http://10.0.0.33:2379";
-     },
-     "s3 has probably moved: it responds at 10.0.0.33, but the other members expect it at "
-     "http://10.0.0.3:2380. Give them its new peer URL with this command.\n"
-     "mon$ etcd-monitor ctl --config=/c member update a3 --peer-urls=http://10.0.0.33:2380\n"
-     "(the member list: the peer URL of s3)"},
-    {"Partition", "", s3_is_cut_off,
-     "Repair the network of s3: its links to s1 and s2 are cut. If only the large ping fails, "
-     "check the MTU. Do not restart anything.\n"
-     "10.0.0.3$ nc -vz -w 3 10.0.0.1 2380; nc -vz -w 3 10.0.0.2 2380; ping -c 1 -W 2 10.0.0.1; "
-     "ping -c 1 -W 2 -s 4000 10.0.0.1\n"
-     "(nothing)"},
-    {"MemberUnstarted", "a3",
+     }},
+    {"OfOneMember", "Partition", "", s3_is_cut_off},
+    {"", "MemberUnstarted", "a3",
      [](AdvisedCluster& cluster) {
        s3_never_started(cluster);
        cluster["s3"].name = "a3";
-     },
-     "Start etcd on 10.0.0.3 with the settings that `member add` printed. If this member is not "
-     "wanted, remove it with this command.\n"
-     "mon$ etcd-monitor ctl --config=/c member remove a3\n(the member list: a3 leaves the "
-     "cluster)" +
-         kIfNotUp},
-    {"NoLeader", "",
+     }},
+    {"WithAnUnknownAddress", "NoLeader", "",
      [](AdvisedCluster& cluster) {
        cluster["s1"].leader = false;
        cluster["s2"].peer_urls.clear();
        cluster["s2"].host = "s2";
-     },
-     "Test the peer ports from each of these hosts, then look at the disks. Do not restart "
-     "anything or delete any data.\n"
-     "10.0.0.1, s2 and 10.0.0.3$ nc -vz -w 3 10.0.0.1 2380; nc -vz -w 3 10.0.0.3 2380\n"
-     "(nothing)"},
-    {"AlarmNospace", "s2", as_it_is,
-     "Discard the old revisions, defragment one member at a time, and disarm the alarm.\n"
-     "mon$ etcd-monitor ctl --config=/c compaction --physical 480000 &&\n"
-     "etcd-monitor ctl --config=/c defrag --cluster &&\n"
-     "etcd-monitor ctl --config=/c alarm disarm\n"
-     "(the history, whose old revisions are lost; each member in turn is unavailable while it is "
-     "defragmented)\n"
-     "If it soon fills up again, delete keys or raise `--quota-backend-bytes`."},
-    {"AlarmNospace", "s2",
+     }},
+    {"", "AlarmNospace", "s2", as_it_is},
+    {"WithLiveKeys", "AlarmNospace", "s2",
      [](AdvisedCluster& cluster) {
        cluster.facts.filling = {"/registry/events/payments/",
                                 "/registry/events/payments/ has about 61 MB of the 63 MB in use."};
        cluster.facts.space.remedy = SpacePlan::Remedy::kLessData;
-     },
-     "/registry/events/payments/ has about 61 MB of the 63 MB in use. Compacting and defragmenting "
-     "would free little space: delete unneeded keys under /registry/events/payments/, or raise "
-     "`--quota-backend-bytes` on "
-     "every member. Then compact, defragment and disarm the alarm, as the runbook says.\n"
-     "mon$ etcd-monitor ctl --config=/c du --depth=1 /registry/events/payments/\n"
-     "(nothing; reads these keys once)"},
-    {"AlarmNospace", "s2",
+     }},
+    {"DuringARepair", "AlarmNospace", "s2",
      [](AdvisedCluster& cluster) {
        cluster.facts.filling.repair = {"The monitor is repairing the database.", "",
-                                       "etcd-monitor repair list", "nothing"};
-     },
-     "The monitor is repairing the database.\n$ etcd-monitor repair list "
-     "--cluster=shop\n(nothing)"},
-    {"AlarmNospace", "s2", [](AdvisedCluster& cluster) { cluster.facts.corrupt = true; },
-     "Do not disarm: CORRUPT is active too, and disarming clears both alarms. First find the "
-     "member "
-     "whose hash differs from the others.\n"
-     "mon$ etcd-monitor ctl --config=/c endpoint hashkv -w table\n"
-     "(nothing; reads the whole database once)"},
-    {"QuotaSteps", "s1", s3_is_down,
-     "Start s3, and do not restart anything else. Defragment only when all members are healthy.\n"
-     "10.0.0.3$ systemctl start etcd\n(s3 only)" +
-         kIfNotUp},
-    {"etcdDatabaseHighFragmentationRatio", "s1", as_it_is,
-     "Defragment s1 during off-peak hours, after the other members because it is the leader. It "
-     "cannot serve clients during that time, and its disk needs free space for a copy of the "
-     "data.\n"
-     "mon$ etcd-monitor ctl --config=/c --endpoints=http://10.0.0.1:2379 defrag\n"
-     "(s1 only)"},
-    {"DataDivergence", "s2",
+                                       "etcd-monitor repair list --cluster=shop", "nothing"};
+     }},
+    {"AndCorrupt", "AlarmNospace", "s2",
+     [](AdvisedCluster& cluster) { cluster.facts.corrupt = true; }},
+    {"WithAMemberDown", "QuotaSteps", "s1", s3_is_down},
+    {"", "etcdDatabaseHighFragmentationRatio", "s1", as_it_is},
+    {"WithoutAMajority", "DataDivergence", "s2",
      [](AdvisedCluster& cluster) {
        cluster.down("s3");
        cluster["s1"].has_other_data = cluster["s2"].has_other_data = true;
-     },
-     "Do not replace a member or delete any data until a majority has the same hash. Bring s3 back "
-     "first if you can.\n"
-     "mon$ etcd-monitor ctl --config=/c --endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379 "
-     "endpoint hashkv -w table\n"
-     "(nothing; reads the whole database once)"},
-    {"DataDivergence", "s2", [](AdvisedCluster& cluster) { cluster["s1"].has_other_data = true; },
-     "Find the member whose hash differs from the others. Do not restart anything or delete any "
-     "data.\n"
-     "mon$ etcd-monitor ctl --config=/c endpoint hashkv -w table\n"
-     "(nothing; reads the whole database once)"},
-    {"DataDivergence", "s3",
+     }},
+    {"OfAnotherMember", "DataDivergence", "s2",
+     [](AdvisedCluster& cluster) { cluster["s1"].has_other_data = true; }},
+    {"WithALogin", "DataDivergence", "s3",
      [](AdvisedCluster& cluster) {
        uses_certificates_and_login(cluster);
        cluster["s3"].has_other_data = true;
-     },
-     "Keep clients away from s3, and do not restart it. Save snapshots of it and of s1, then "
-     "replace it "
-     "as "
-     "the runbook says.\n"
-     "mon$ (read -rsp 'Password of root: ' ETCDCTL_PASSWORD; echo; export ETCDCTL_PASSWORD\n"
-     "etcd-monitor ctl --config=/c --endpoints=https://10.0.0.3:2379 --user=root snapshot save "
-     "./s3-$(date +%s).db &&\n"
-     "etcd-monitor ctl --config=/c --endpoints=https://10.0.0.1:2379 --user=root snapshot save "
-     "./s1-$(date +%s).db)\n"
-     "(nothing in etcd; writes files to the current directory)"},
-    {"BackupAge", "", as_it_is,
-     "Take a backup now, then find out why the scheduled one failed.\n"
-     "mon$ etcd-monitor ctl --config=/c --endpoints=http://10.0.0.2:2379 snapshot save ./s2-$(date "
-     "+%s).db\n"
-     "(nothing in etcd; writes files to the current directory)"},
-    {"etcdHighFsyncDurations", "s1", as_it_is,
-     "Check the disk of s1: stop or move other programs that use it. It is the leader, so it "
-     "delays all "
-     "writes.\n"
-     "10.0.0.1$ vmstat 1 5; ps -eo stat,pid,args | grep ^D\n"
-     "(nothing)"},
-    {"etcdGRPCRequestsSlow", "s3", as_it_is,
-     "The cause is not known. Check the log of s3.\n"
-     "10.0.0.3$ journalctl -u etcd -n 2000 --no-pager | (etcd-monitor explain-log - 2>/dev/null || "
-     "tail -n 40)\n"
-     "(nothing)"},
-    {"WatchesLost", "", as_it_is,
-     "Start the clients that were watching this cluster (in Kubernetes, the API servers), or "
-     "restore their access to it. This command shows who is connected.\n"
-     "10.0.0.1$ ss -tn state established '( sport = :2379 )'\n"
-     "(nothing)"},
-    {"WatchesLost", "", uses_kubeadm,
-     "Check why the API servers are exiting. If etcd's certificates were renewed or replaced, they "
-     "may need "
-     "the new ones.\n"
-     "10.0.0.1$ tail -n 20 \"$(ls -t "
-     "/var/log/pods/kube-system_kube-apiserver-*/kube-apiserver/*.log | head -n 1)\"\n"
-     "(nothing)"},
-    {"EndpointUnusable", "", tls_fails,
-     "Check whether the certificate at this endpoint has expired or is for a different host name, "
-     "and renew "
-     "it. etcd reads the new file without a restart.\n"
-     "mon$ openssl s_client -connect 10.0.0.1:2379 </dev/null 2>/dev/null | openssl x509 -noout "
-     "-subject -issuer -dates -ext subjectAltName\n"
-     "(nothing)",
-     "https://10.0.0.1:2379"},
-    {"EndpointUnusable", "",
+     }},
+    {"", "BackupAge", "", as_it_is},
+    {"", "etcdHighFsyncDurations", "s1", as_it_is},
+    {"", "etcdGRPCRequestsSlow", "s3", as_it_is},
+    {"", "WatchesLost", "", as_it_is},
+    {"OnKubeadm", "WatchesLost", "", uses_kubeadm},
+    {"WithoutTls", "EndpointUnusable", "", tls_fails, "https://10.0.0.1:2379"},
+    {"WithAClientCertificate", "EndpointUnusable", "",
      [](AdvisedCluster& cluster) {
        tls_fails(cluster);
        cluster.access.cert_file = "/etc/monitor/cert.pem";
      },
-     "Renew the certificate named in the alert. This command shows the endpoint's certificate; the "
-     "monitor's own is /etc/monitor/cert.pem.\n"
-     "mon$ openssl s_client -connect 10.0.0.1:2379 </dev/null 2>/dev/null | openssl x509 -noout "
-     "-subject -issuer -dates -ext subjectAltName\n"
-     "(nothing)",
      "https://10.0.0.1:2379"},
-    {"EndpointUnusable", "",
+    {"WithAKnownFix", "EndpointUnusable", "",
      [](AdvisedCluster& cluster) {
        tls_fails(cluster);
        cluster.facts.endpoint_fixes = {{"https://10.0.0.1:2379", "Set `--cacert`."}};
      },
-     "Set `--cacert`.\n$ \n()", "https://10.0.0.1:2379"},
-    {"NotAuthorised", "",
-     [](AdvisedCluster& cluster) { cluster.facts.login_fix = "Set `--user`."; },
-     "Set `--user`.\n$ \n()"},
-    {"CertificateExpiry", "s2", uses_certificates_and_login,
-     "Renew the client certificate of this monitor. It picks up the new files within two minutes.\n"
-     "mon$ openssl x509 -noout -subject -dates -in '/etc/monitor/it'\\''s.pem'\n"
-     "(nothing)",
-     "our client certificate"},
-    {"CertificateExpired", "", uses_certificates_and_login,
-     "Renew the certificate of s3. etcd reads the new file without a restart.\n"
-     "$ \n"
-     "()",
-     "s3 client url"},
-    {"BackupFailing", "", as_it_is,
-     "Fix the cause named in the alert. The monitor retries automatically, and this command "
-     "retries immediately.\n"
-     "mon$ etcd-monitor backup now --config=/c\n(nothing)"},
-    {"BackupsMissing", "", as_it_is,
-     "Check that the volume of the backups is mounted, and that no cleanup job or lifecycle rule "
-     "deletes them.\n$ \n()"},
-    {"BackupDiskLow", "", as_it_is,
-     "Free space on that disk, or move the backups to a larger disk or a bucket.\n$ \n()"},
-    {"BackupsShared", "", as_it_is,
-     "Give one of the clusters another name, directory or prefix. If the endpoints only led to "
-     "another cluster for a while, delete its files.\n$ \n()"},
-    {"BackupsUnencrypted", "", as_it_is,
-     "Fix the cause named in the alert. The monitor retries every hour, and after a reload.\n$ "
-     "\n()"},
-    {"BackupsUnverified", "", as_it_is,
-     "Install etcd and its tools, in the cluster's minor version, in the monitor's PATH or in "
-     "`backup.verify.etcd_dir`. Then take a backup.\n"
-     "mon$ etcd-monitor backup now --config=/c\n(nothing)"},
-    {"ChangeLogShort", "", as_it_is,
-     "Raise `backup.changes.max_size` to the value in the alert, or lower "
-     "`backup.changes.keep_for`.\n$ \n()"},
-    {"ChangeLogStalled", "", as_it_is,
-     "Fix the cause named in the alert before etcd compacts its history. The capture then catches "
-     "up automatically.\n$ \n()"},
-    {"PrefixGrowth", "", as_it_is,
-     "Find out which keys under /registry/pods/ are growing, and stop the client that writes "
-     "them. Deleting keys "
-     "by hand can "
-     "break the applications that use them.\n"
-     "mon$ etcd-monitor ctl --config=/c du --depth=1 /registry/pods/\n"
-     "(nothing; reads these keys once)",
-     "/registry/pods/"},
-    {"FdHigh", "s2", as_it_is,
-     "Find the client with the most connections, and restart that client.\n"
-     "10.0.0.2$ ss -tn state established '( sport = :2379 )' | awk '{print $4}' | sed "
-     "'s/:[0-9]*$//' | sort | uniq -c | sort -n | tail\n"
-     "(nothing)"},
+     "https://10.0.0.1:2379"},
+    {"", "NotAuthorised", "",
+     [](AdvisedCluster& cluster) { cluster.facts.login_fix = "Set `--user`."; }},
+    {"", "CertificateExpiry", "s2", uses_certificates_and_login, "our client certificate"},
+    {"", "CertificateExpired", "", uses_certificates_and_login, "s3 client url"},
+    {"", "BackupFailing", "", as_it_is},
+    {"", "BackupsMissing", "", as_it_is},
+    {"", "BackupDiskLow", "", as_it_is},
+    {"", "BackupsShared", "", as_it_is},
+    {"", "BackupsUnencrypted", "", as_it_is},
+    {"", "BackupsUnverified", "", as_it_is},
+    {"", "ChangeLogShort", "", as_it_is},
+    {"", "ChangeLogStalled", "", as_it_is},
+    {"", "PrefixGrowth", "", as_it_is, "/registry/pods/"},
+    {"", "FdHigh", "s2", as_it_is},
 };
 
 class NextSteps : public testing::TestWithParam<StepCase> {};
@@ -446,10 +241,11 @@ TEST_P(NextSteps, FollowFromTheStateOfTheCluster) {
   const auto& step = GetParam();
   AdvisedCluster cluster;
   step.change(cluster);
-  EXPECT_EQ(cluster.about(step.rule, step.member, step.subject), step.expected);
+  expect_transcript("next-steps", {cluster.about(step.rule, step.member, step.subject)});
 }
 
-INSTANTIATE_TEST_SUITE_P(All, NextSteps, testing::ValuesIn(kSteps));
+INSTANTIATE_TEST_SUITE_P(All, NextSteps, testing::ValuesIn(kSteps),
+                         testing::PrintToStringParamName());
 
 TEST(Advice, IsSafeInEveryState) {
   const std::vector<std::function<void(AdvisedCluster&)>> states = {

@@ -11,8 +11,6 @@
 
 namespace etcdmon::alert {
 
-using model::Advice;
-
 namespace {
 
 // The second line counts how often the limit of a container or a service has stopped etcd.
@@ -47,7 +45,7 @@ std::string list_silent_clients(const AdvisedMember& member) {
 }
 
 // A disk that is saturated by etcd's own writes looks the same as a slow one.
-Advice check_disk(const AdviceCase& about, const AdvisedMember& member) {
+Step check_disk(const AdviceCase& about, const AdvisedMember& member) {
   auto writes = about.facts.observations;
   std::erase_if(writes, [](const auto& one) { return one.load != model::RisenLoad::kWrites; });
   writes = observations_for(std::move(writes), member.name, about.since);
@@ -60,8 +58,8 @@ Advice check_disk(const AdviceCase& about, const AdvisedMember& member) {
                  std::string(kDiskCommand));
 }
 
-Advice check_resource(const AdviceCase& about, const model::Diagnosis& cause,
-                      const AdvisedMember& member) {
+Step check_resource(const AdviceCase& about, const model::Diagnosis& cause,
+                    const AdvisedMember& member) {
   const auto process = distribution::process_name(*about.facts.run_by);
   switch (cause.kind) {
     case CauseKind::kDisk:
@@ -89,13 +87,13 @@ Advice check_resource(const AdviceCase& about, const model::Diagnosis& cause,
           "ss -tin state established | grep -oE '[0-9a-f.:]+:[0-9]+ *$| rtt:[^ ]+|retrans:[^ ]+' "
           "| head -n 40");
     default:
-      return {.text = "Wait until it has finished."};
+      return {.instruction = "Wait until it has finished."};
   }
 }
 
-Advice look_in_log(const AdviceCase& about) {
+Step look_in_log(const AdviceCase& about) {
   const auto* const member = member_to_inspect(about);
-  if (member == nullptr) return {.text = "Check the logs of the members."};
+  if (member == nullptr) return {.instruction = "Check the logs of the members."};
   return explain_log(about.facts, *member, fmt::format("Check the log of {}.", member->name));
 }
 
@@ -118,12 +116,12 @@ SideObservations observations_of(const AdviceCase& about) {
   return observations_for(about.facts.observations, about.subject, about.since);
 }
 
-Advice without_known_cause(const AdviceCase& about, Advice step) {
+Step without_known_cause(const AdviceCase& about, Step step) {
   return after_cause("The cause is not known." + meanwhile(about), std::move(step));
 }
 
 // If clients are busier than usual, the command finds them. Otherwise it explains the member's log.
-Advice look_for_load(const AdviceCase& about) {
+Step look_for_load(const AdviceCase& about) {
   using model::RisenLoad;
   const auto shown = observations_of(about);
   const auto traffic = std::ranges::find_if(
@@ -152,7 +150,7 @@ StepKey step_key_of(const model::Diagnosis& cause) {
   return {cause.is_known() ? cause.key().to_text() : "unknown", !cause.is_confident() || !explains};
 }
 
-Advice step_for_cause(const AdviceCase& about, const model::Diagnosis& cause) {
+Step step_for_cause(const AdviceCase& about, const model::Diagnosis& cause) {
   about.set_key(step_key_of(cause));
   if (!cause.is_known()) return without_known_cause(about, look_in_log(about));
   if (is_symptom(cause.kind) || cause.kind == CauseKind::kMemberDown)
@@ -160,7 +158,7 @@ Advice step_for_cause(const AdviceCase& about, const model::Diagnosis& cause) {
   const auto* member = member_named(about.facts, cause.member);
   if (member == nullptr) member = about.facts.find_member(&AdvisedMember::leader, true);
   if (member == nullptr) member = member_to_inspect(about);
-  if (member == nullptr) return {.text = cause.text};
+  if (member == nullptr) return {.instruction = cause.text};
   return after_cause((cause.is_confident() ? "" : "Possible cause: ") + cause.text,
                      check_resource(about, cause, *member));
 }
@@ -171,7 +169,7 @@ std::string meanwhile(const AdviceCase& about) {
   return meanwhile(observations_of(about));
 }
 
-std::optional<Advice> end_cause(const AdviceCase& about) {
+std::optional<Step> end_cause(const AdviceCase& about) {
   using enum ProblemKind;
   const auto& cause = about.facts.cause;
   const auto* const rule = find_rule(about.rule);
@@ -191,15 +189,16 @@ std::optional<Advice> end_cause(const AdviceCase& about) {
   return explains ? std::optional(step_for_cause(about, cause)) : std::nullopt;
 }
 
-std::optional<Advice> end_stated_cause(const AdviceCase& about) {
+std::optional<Step> end_stated_cause(const AdviceCase& about) {
   const auto* const cause = stated_cause_of(about);
   const auto* const member = cause == nullptr ? nullptr : member_named(about.facts, cause->member);
   if (member == nullptr) return std::nullopt;
-  std::optional<Advice> step;
+  std::optional<Step> step;
   if (cause->kind == CauseKind::kQuota)
     step = raise_quota(about, *cause);
   else if (cause->kind == CauseKind::kSnapshot)
-    step = Advice{.text = "Wait, and do not restart any member: the transfer would start over."};
+    step =
+        Step{.instruction = "Wait, and do not restart any member: the transfer would start over."};
   else
     step =
         explain_log(about.facts, *member,
@@ -209,7 +208,7 @@ std::optional<Advice> end_stated_cause(const AdviceCase& about) {
   return after_cause(cause->text, *std::move(step));
 }
 
-Advice find_why_slow(const AdviceCase& about) {
+Step find_why_slow(const AdviceCase& about) {
   const auto& cause = about.facts.cause;
   about.set_key(step_key_of(cause));
   if (!cause.is_confident()) {
@@ -220,25 +219,25 @@ Advice find_why_slow(const AdviceCase& about) {
                           : without_known_cause(slow, look_for_load(slow));
 }
 
-Advice find_why_member_fails(const AdviceCase& about) {
+Step find_why_member_fails(const AdviceCase& about) {
   const auto* const member = member_in(about);
   const bool has_own = member != nullptr && !is_about(about.facts.cause, *member);
   auto step = step_for_cause(about, has_own ? member->flaps_because : about.facts.cause);
-  step.text += " Do not restart any other member.";
+  step.instruction += " Do not restart any other member.";
   return step;
 }
 
-Advice look_at_disk(const AdviceCase& about) {
+Step look_at_disk(const AdviceCase& about) {
   const auto* const member = member_to_inspect(about);
   return member == nullptr ? test_peer_ports(about) : check_disk(about, *member);
 }
 
-Advice find_frozen_watcher(const AdviceCase& about) {
+Step find_frozen_watcher(const AdviceCase& about) {
   const auto* const member = member_to_inspect(about);
   const std::string text =
       "Find the client that is not reading its events, and restart it: it has received many bytes, "
       "and has been silent since.";
-  if (member == nullptr) return {.text = text};
+  if (member == nullptr) return {.instruction = text};
   return look_on(member->host, text, list_silent_clients(*member));
 }
 

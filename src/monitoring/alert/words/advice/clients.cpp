@@ -54,20 +54,20 @@ std::string_view remedy_for_rejections(model::RejectionReason reason) {
 
 }  // namespace
 
-model::Advice find_rejected_client(const AdviceCase& about) {
+Step find_rejected_client(const AdviceCase& about) {
   constexpr int kLogLines = 1000;
   const auto& rejection = about.facts.rejection;
-  if (!rejection) return {.text = "Check the logs of the applications for rejected requests."};
+  if (!rejection)
+    return {.instruction = "Check the logs of the applications for rejected requests."};
   std::string text(remedy_for_rejections(rejection->first));
   const auto* const member = member_in(about.with_member(rejection->second));
   if (rejection->first != model::RejectionReason::kPassword || member == nullptr)
-    return {.text = std::move(text)};
+    return {.instruction = std::move(text)};
   return read_log(about.facts, *member, text + " The log of etcd names the user, if it exists.",
                   kLogLines, " | grep 'invalid password' | tail");
 }
 
-model::Advice find_busiest_client(const AdviceFacts& facts, ClientLoad load,
-                                  const AdvisedMember* member) {
+Step find_busiest_client(const AdviceFacts& facts, ClientLoad load, const AdvisedMember* member) {
   const bool is_large = load == ClientLoad::kLargeReads;
   std::string text =
       is_large ? "Find the client that receives the most bytes." : "Find the busiest client.";
@@ -76,18 +76,21 @@ model::Advice find_busiest_client(const AdviceFacts& facts, ClientLoad load,
         " If it is an API server, its metric apiserver_request_total and its audit log show where "
         "the requests come from.";
   if (member == nullptr) member = facts.leader_or_running();
-  if (member == nullptr) return {.text = std::move(text)};
+  if (member == nullptr) return {.instruction = std::move(text)};
   if (!facts.run_by->has_shell)
     return explain_log(facts, *member, text + " The log names the clients of slow requests.");
-  auto command = client_traffic_command(*member, load);
-  if (is_large) {
-    const auto log = explain_log(facts, *member, text + " The log names the keys of slow reads.");
-    if (!log.command.empty()) {
-      text = log.text;
-      command += '\n' + log.command;
-    }
-  }
-  return look_on(member->host, std::move(text), std::move(command));
+  auto step = look_on(member->host, std::move(text), client_traffic_command(*member, load));
+  if (is_large) add_log(facts, *member, "The log names the keys of slow reads.", step);
+  return step;
+}
+
+void add_log(const AdviceFacts& facts, const AdvisedMember& member, std::string_view why,
+             Step& step) {
+  auto log = explain_log(facts, member, fmt::format("{} {}", step.instruction, why));
+  if (log.script.lines.empty()) return;
+  step.instruction = std::move(log.instruction);
+  step.script.lines += '\n' + log.script.lines;
+  step.script.calls_this_program = true;
 }
 
 }  // namespace etcdmon::alert

@@ -3,9 +3,10 @@
 #pragma once
 
 #include <cstdint>
+#include <string_view>
 
 #include "alert/cause/facts.hpp"
-#include "model/advice.hpp"
+#include "alert/words/command/step.hpp"
 
 namespace etcdmon::alert {
 
@@ -18,7 +19,10 @@ enum class ClientLoad : std::uint8_t {
 /// The step that lists the clients of `member` by their traffic during five seconds. For large
 /// reads, and where members have no shell, it has the member's log explained. `member` null: the
 /// leader, or else any member that runs. The text is never empty; the command may be.
-model::Advice find_busiest_client(const AdviceFacts& facts, ClientLoad load,
-                                  const AdvisedMember* member = nullptr);
+Step find_busiest_client(const AdviceFacts& facts, ClientLoad load,
+                         const AdvisedMember* member = nullptr);
+/// Also has the member's log explained, if a command prints that. `why` is a sentence.
+void add_log(const AdviceFacts& facts, const AdvisedMember& member, std::string_view why,
+             Step& step);
 
 }  // namespace etcdmon::alert

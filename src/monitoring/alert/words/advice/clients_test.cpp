@@ -47,10 +47,13 @@ TEST(Advice, ForAMemberThatFailsIsNotToFindAClientOfAnother) {
 
 TEST(Advice, LooksForTheBusiestClientOnAMemberThatRuns) {
   AdvisedCluster cluster;
-  EXPECT_EQ(find_busiest_client(cluster.facts, ClientLoad::kRequests).host, "10.0.0.1");
-  EXPECT_EQ(find_busiest_client(cluster.down("s1").facts, ClientLoad::kRequests).host, "10.0.0.2");
-  EXPECT_EQ(find_busiest_client(cluster.down("s2").down("s3").facts, ClientLoad::kRequests).command,
-            "");
+  EXPECT_EQ(find_busiest_client(cluster.facts, ClientLoad::kRequests).script.hosts.at(0),
+            "10.0.0.1");
+  EXPECT_EQ(find_busiest_client(cluster.down("s1").facts, ClientLoad::kRequests).script.hosts.at(0),
+            "10.0.0.2");
+  EXPECT_EQ(
+      find_busiest_client(cluster.down("s2").down("s3").facts, ClientLoad::kRequests).script.lines,
+      "");
 }
 
 TEST(RejectedClient, IsFoundByTheReasonOfItsRejections) {

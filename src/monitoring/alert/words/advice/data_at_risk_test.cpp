@@ -6,7 +6,6 @@
 #include "alert/testing/concluded.hpp"
 #include "alert/testing/scene.hpp"
 #include "alert/words/advice/testing/advised_cluster.hpp"
-#include "alert/words/headline/headline.hpp"
 #include "base/testing/patterns.hpp"
 
 namespace etcdmon::alert {
@@ -33,8 +32,8 @@ TEST(DataAtRisk, NoStepStartsOrReplacesAMember) {
     AdvisedCluster cluster;
     row.change(cluster.down("s3"));
     for (const bool is_confirmed : {false, true}) {
-      cluster.facts.is_loss_suspected = !is_confirmed;
-      cluster.facts.loss_rule = is_confirmed ? "DataLost" : "";
+      cluster.facts.loss.is_suspected = !is_confirmed;
+      cluster.facts.loss.rule = is_confirmed ? "DataLost" : "";
       for (const auto& rule : catalogue()) {
         for (const auto* const member : {"", "s3"})
           EXPECT_THAT(cluster.about(rule.name, member), Not(changes_member))
@@ -46,8 +45,8 @@ TEST(DataAtRisk, NoStepStartsOrReplacesAMember) {
 
 TEST(DataAtRisk, TheStepSavesTheLastCopyOrAcceptsTheLoss) {
   AdvisedCluster cluster;
-  cluster.facts.loss_rule = "DataLost";
-  cluster.facts.loss_id = "0a1b2c3d";
+  cluster.facts.loss.rule = "DataLost";
+  cluster.facts.loss.id = "0a1b2c3d";
   const auto accepts = HasSubstr("incident accept-loss 0a1b2c3d");
   EXPECT_THAT(cluster.about("DataLost"), AllOf(HasSubstr("restore a backup"), accepts));
   cluster["s2"].has_other_data = true;
@@ -55,7 +54,7 @@ TEST(DataAtRisk, TheStepSavesTheLastCopyOrAcceptsTheLoss) {
               AllOf(HasSubstr("snapshot save"), HasSubstr("http://10.0.0.2:2379"), accepts));
   EXPECT_THAT(cluster.down("s3").about("DataLost"),
               AllOf(HasSubstr("Do not start or replace s3"), HasSubstr("check --hosts"), accepts));
-  cluster.facts.loss_rule = {};
+  cluster.facts.loss.rule = {};
   EXPECT_THAT(cluster.about("MemberUnreachable", "s3"), testing::StartsWith("Start s3"));
 }
 
@@ -76,7 +75,7 @@ TEST(DataAtRisk, OutranksEveryOtherProblem) {
     scene.verdict(model::Check::kQuorumLost, kCritical, {}, {});
     scene.verdict(model::Check::kDataRolledBack, row.severity, {}, {});
     scene.assessment.verdicts.back().is_data_at_risk = row.is_at_risk;
-    Engine engine("prod");
+    WordedEngine engine("prod");
     (void)engine.step(scene.now, scene.input());
     const auto view = scene.view(engine);
     EXPECT_EQ(headline_of(view).text, row.headline);
@@ -87,7 +86,7 @@ TEST(DataAtRisk, OutranksEveryOtherProblem) {
 TEST(DataAtRisk, AnotherLossIsAChangeOfItsAlert) {
   auto scene = Scene::of(3);
   scene.verdict(model::Check::kDataRolledBack, model::Severity::kCritical, {}, {});
-  Engine engine("prod");
+  WordedEngine engine("prod");
   (void)engine.step(scene.now, scene.input());
   EXPECT_THAT(engine.step(scene.now, scene.input()), testing::IsEmpty());
   scene.assessment.verdicts.back().detail = "Its revision dropped again.";
@@ -100,7 +99,7 @@ TEST(DataAtRisk, StopsAMaintenance) {
   auto scene = Scene::of(3);
   scene.verdict(model::Check::kDataRolledBack, model::Severity::kWarning, {}, {});
   scene.assessment.verdicts.back().is_data_at_risk = true;
-  Engine engine("prod");
+  WordedEngine engine("prod");
   EXPECT_EQ(find_next_stop(scene.view(engine), {}, {}).reason, "The cluster has lost data.");
 }
 

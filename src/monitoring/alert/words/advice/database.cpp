@@ -6,12 +6,11 @@
 
 #include "alert/rules/rule.hpp"
 #include "alert/words/advice/steps.hpp"
-#include "base/key_argument.hpp"
 #include "base/printable_text.hpp"
 
 namespace etcdmon::alert {
 
-using model::Advice;
+using model::Verb;
 
 namespace {
 
@@ -34,12 +33,12 @@ Members promoted_learners(const AdviceFacts& facts) {
   });
 }
 
-OwnCommand promote_command(const AdviceCase& about, const AdvisedMember& learner) {
-  return for_cluster(about, "ctl member promote " + to_hex(learner.id));
+model::Command promote_command(const AdviceCase& about, const AdvisedMember& learner) {
+  return for_cluster(about, {Verb::kCtlMemberPromote, {to_hex(learner.id)}});
 }
 
 // `ctl` takes the leader last.
-OwnCommand defrag_command(const AdviceCase& about) {
+model::Command defrag_command(const AdviceCase& about) {
   const auto& facts = about.facts;
   std::vector<std::string> remaining;
   bool skips_voter = false;
@@ -50,8 +49,9 @@ OwnCommand defrag_command(const AdviceCase& about) {
     else if (member.voter || std::ranges::count(facts.space.promoted, member.id) > 0)
       remaining.push_back(member.url);
   }
-  if (remaining.empty() || !skips_voter) return for_cluster(about, "ctl defrag --cluster");
-  return {"ctl defrag", endpoints_flag(remaining)};
+  if (remaining.empty() || !skips_voter)
+    return for_cluster(about, {Verb::kCtlDefrag, {"--cluster"}});
+  return {Verb::kCtlDefrag, {}, std::move(remaining)};
 }
 
 Members absent_voters(const AdviceFacts& facts) {
@@ -65,9 +65,10 @@ bool may_defragment(const AdviceFacts& facts) {
 }
 
 // The endpoints may lead to another cluster by the time the command is run.
-OwnCommand compact_command(const AdviceCase& about) {
-  auto command = fmt::format("ctl compaction --physical {}", about.revision);
-  if (const auto id = about.facts.cluster_id; !id.none()) command += " --cluster-id=" + to_hex(id);
+model::Command compact_command(const AdviceCase& about) {
+  model::Command command{Verb::kCtlCompaction, {"--physical", fmt::to_string(about.revision)}};
+  if (const auto id = about.facts.cluster_id; !id.none())
+    command.arguments.push_back(model::flag("cluster-id", to_hex(id)));
   return for_cluster(about, std::move(command));
 }
 
@@ -77,36 +78,37 @@ std::string file_of(std::string name) {
   return shell_word("./" + name) + "-$(date +%s).db";
 }
 
-OwnCommand save_command(const AdvisedMember& member) {
-  return {"ctl snapshot save " + file_of(member.name), endpoints_flag({member.url})};
+model::Command save_command(const AdvisedMember& member) {
+  return {Verb::kCtlSnapshotSave, {model::shell_text(file_of(member.name))}, {member.url}};
 }
 
-Advice compare_hashes(const AdviceCase& about, std::string text) {
-  return own_step(about, std::move(text), {for_cluster(about, "ctl endpoint hashkv -w table")},
+Step compare_hashes(const AdviceCase& about, std::string text) {
+  return own_step(std::move(text), {for_cluster(about, as_table(Verb::kCtlEndpointHash))},
                   "nothing; reads the whole database once");
 }
 
 constexpr std::string_view kSaves = "nothing in etcd; writes files to the current directory";
 
 // `step`, followed by how to keep the database from filling up again.
-Advice with_prevention(Advice step, const AdviceFacts& facts, bool is_full) {
+Step with_prevention(Step step, const AdviceFacts& facts, bool is_full) {
   // Once most of the database is free space, no cause names the keys that have filled it.
   if (facts.space.has_free_file && facts.filling.prefix.empty() &&
       !facts.filling.last_writes.empty())
-    step.text += " " + facts.filling.last_writes;
+    step.instruction += " " + facts.filling.last_writes;
   // A compaction keeps them, so it would prevent nothing.
   const bool has_live_keys = !facts.filling.prefix.empty() || facts.has_few_old_revisions;
   // A pod ends by a write, but a binding by a deletion, which a full database still accepts.
   if (facts.run_by->is_kubernetes && is_full) {
-    step.then =
+    step.then.text =
         "To stop an application that writes too much, save and delete its RoleBinding or "
         "ClusterRoleBinding.";
   } else if (facts.never_compacted && !has_live_keys && !facts.run_by->is_kubernetes &&
              !facts.run_by->sets_auto_compaction) {
-    step.then = fmt::format("To prevent it, set {}.", kAutoCompaction);
-  } else if (step.touches.starts_with(kSpaceTouches)) {
-    step.then = is_full ? "If it soon fills up again, delete keys or raise `--quota-backend-bytes`."
-                        : "Then find out which client is writing so much.";
+    step.then.text = fmt::format("To prevent it, set {}.", kAutoCompaction);
+  } else if (std::ranges::count(step.commands, Verb::kCtlDefrag, &model::Command::verb) > 0) {
+    step.then.text =
+        is_full ? "If it soon fills up again, delete keys or raise `--quota-backend-bytes`."
+                : "Then find out which client is writing so much.";
   }
   return step;
 }
@@ -129,23 +131,23 @@ std::string warn_of_live_keys(const AdviceFacts& facts) {
 }
 
 // Frees the space that a compaction and a defragmentation would not.
-Advice delete_keys(const AdviceCase& about, std::string_view then) {
+Step delete_keys(const AdviceCase& about, std::string_view then) {
   const auto& filling = about.facts.filling;
   auto part = about;
   part.subject = filling.prefix;
-  auto advice = inspect_prefix(part);
-  advice.text = fmt::format(
+  auto step = inspect_prefix(part);
+  step.instruction = fmt::format(
       "Compacting and defragmenting would free little space: {}, or raise "
       "`--quota-backend-bytes` on every member.{}",
       filling.prefix.empty() ? "find out which keys are no longer needed"
                              : "delete unneeded keys under " + printable_line(filling.prefix),
       then);
   about.set_key({"keys " + filling.prefix});
-  return after_cause(filling.text, std::move(advice));
+  return after_cause(filling.text, std::move(step));
 }
 
-Advice disarm_alarm(const AdviceCase& about, std::string text) {
-  return own_step(about, std::move(text), {for_cluster(about, "ctl alarm disarm")},
+Step disarm_alarm(const AdviceCase& about, std::string text) {
+  return own_step(std::move(text), {for_cluster(about, {Verb::kCtlAlarmDisarm})},
                   "the alarms of the cluster");
 }
 
@@ -159,28 +161,28 @@ std::string explain_promotion(const AdviceCase& about, const Members& learners) 
 }
 
 // The commands of the space plan.
-Advice reclaim_space(const AdviceCase& about, bool disarms) {
+Step reclaim_space(const AdviceCase& about, bool disarms) {
   const auto& facts = about.facts;
   about.set_key({"old revisions " + facts.filling.last_written});
   const bool compacts = facts.space.compacts;
   const auto learners = promoted_learners(facts);
-  std::vector<OwnCommand> commands;
+  std::vector<model::Command> commands;
   if (compacts && about.revision > 0) commands.push_back(compact_command(about));
   for (const auto* const learner : learners) commands.push_back(promote_command(about, *learner));
   commands.push_back(defrag_command(about));
-  if (disarms) commands.push_back(for_cluster(about, "ctl alarm disarm"));
+  if (disarms) commands.push_back(for_cluster(about, {Verb::kCtlAlarmDisarm}));
   auto text = fmt::format("{}{} one member at a time{}.{}{}", warn_of_live_keys(facts),
                           !compacts ? "Defragment"
                           : disarms ? "Discard the old revisions, defragment"
                                     : "Discard the old revisions, and defragment",
                           disarms ? ", and disarm the alarm" : "",
                           explain_promotion(about, learners), name_live_keys(facts));
-  auto step = own_step(about, std::move(text), commands, kSpaceTouches);
+  auto step = own_step(std::move(text), commands, kSpaceTouches);
   if (!learners.empty()) step.touches += fmt::format("; {} becomes a voter", names_of(learners));
   return step;
 }
 
-Advice empty_database(const AdviceCase& about) {
+Step empty_database(const AdviceCase& about) {
   const auto& facts = about.facts;
   if (facts.space.remedy == Remedy::kDisarm)
     return disarm_alarm(about,
@@ -191,11 +193,12 @@ Advice empty_database(const AdviceCase& about) {
                        " Then compact, defragment and disarm the alarm, as the runbook says.");
   auto step = reclaim_space(about, true);
   if (const auto missing = absent_voters(facts); !missing.empty())
-    step.text = fmt::format("Bring {} back first if you can. {}", names_of(missing), step.text);
+    step.instruction =
+        fmt::format("Bring {} back first if you can. {}", names_of(missing), step.instruction);
   return step;
 }
 
-Advice recover_space_by_hand(const AdviceCase& about) {
+Step recover_space_by_hand(const AdviceCase& about) {
   if (about.facts.has_quorum == false) return start_missing_voters(about);
   if (about.facts.is_corruption_repaired) return find_corrupt_member(about);
   if (about.facts.corrupt) {
@@ -208,42 +211,41 @@ Advice recover_space_by_hand(const AdviceCase& about) {
 
 }  // namespace
 
-Advice free_space_and_disarm(const AdviceCase& about) {
+Step free_space_and_disarm(const AdviceCase& about) {
   const auto& facts = about.facts;
-  auto repair = facts.filling.repair;
+  const auto& repair = facts.filling.repair;
   // A repair does not delete keys.
   if (!repair.command.empty() && facts.space.remedy != Remedy::kLessData)
-    return with_prevention(std::move(repair), facts, true);
-  auto advice = recover_space_by_hand(about);
-  if (!repair.text.empty() && repair.command.empty())
-    advice.text.insert(advice.instruction_at, repair.text + ' ');
-  return advice;
+    return with_prevention(to_step(repair), facts, true);
+  auto step = recover_space_by_hand(about);
+  if (!repair.text.empty() && repair.command.empty()) step.instruction.insert(0, repair.text + ' ');
+  return step;
 }
 
-Advice free_space(const AdviceCase& about) {
+Step free_space(const AdviceCase& about) {
   if (!may_defragment(about.facts)) {
-    auto advice = start_missing_voters(about);
-    advice.text += " Defragment only when all members are healthy.";
-    return advice;
+    auto step = start_missing_voters(about);
+    step.instruction += " Defragment only when all members are healthy.";
+    return step;
   }
   if (about.facts.space.remedy == Remedy::kLessData)
     return delete_keys(about, " Find out which client is writing so much.");
   return with_prevention(reclaim_space(about, false), about.facts, false);
 }
 
-std::optional<Advice> raise_quota(const AdviceCase& about, const model::Diagnosis& cause) {
+std::optional<Step> raise_quota(const AdviceCase& about, const model::Diagnosis& cause) {
   // A restart needs the same redundancy as a defragmentation.
   if (!may_defragment(about.facts) || about.facts.corrupt ||
       !about.facts.filling.repair.command.empty())
     return std::nullopt;
   auto text = fmt::format("Set `--quota-backend-bytes` to the same value on {}, and restart it.",
                           cause.member);
-  if (about.rule != "AlarmNospace") return Advice{.text = std::move(text)};
+  if (about.rule != "AlarmNospace") return Step{.instruction = std::move(text)};
   if (about.facts.space.remedy == Remedy::kDisarm) return std::nullopt;
   return disarm_alarm(about, text + " Then disarm the alarm with this command.");
 }
 
-Advice find_corrupt_member(const AdviceCase& about) {
+Step find_corrupt_member(const AdviceCase& about) {
   if (about.facts.is_corruption_repaired)
     return disarm_alarm(about, "Disarm the alarm: all members have the same hash.");
   const bool has_left =
@@ -251,20 +253,19 @@ Advice find_corrupt_member(const AdviceCase& about) {
   if (has_left) {
     return with_fallback(about,
                          compare_hashes(about, "Compare the hashes of the remaining members."),
-                         "If they are equal", "ctl alarm disarm");
+                         "If they are equal", {Verb::kCtlAlarmDisarm});
   }
   auto step = compare_hashes(about,
                              "Do not disarm the alarm yet. Find the member whose hash differs from "
                              "the others, and replace it as the runbook says.");
   if (!about.member.none()) return step;
   // The alarm does not name the damaged member, which may have been replaced already.
-  return with_fallback(about, std::move(step), "If all hashes are equal", "ctl alarm disarm");
+  return with_fallback(about, std::move(step), "If all hashes are equal", {Verb::kCtlAlarmDisarm});
 }
 
-Advice compact_once(const AdviceCase& about) {
+Step compact_once(const AdviceCase& about) {
   if (about.revision == 0) return start_missing_voters(about);
   return own_step(
-      about,
       about.facts.run_by->sets_auto_compaction
           ? "Old revisions accumulate faster than auto-compaction deletes them. This command "
             "deletes them now."
@@ -272,18 +273,17 @@ Advice compact_once(const AdviceCase& about) {
       {compact_command(about)}, "old revisions; watchers that are behind must relist");
 }
 
-Advice defragment_member(const AdviceCase& about) {
+Step defragment_member(const AdviceCase& about) {
   const auto* const member = member_in(about);
   if (member == nullptr || !may_defragment(about.facts)) return free_space(about);
-  const OwnCommand defragment{"ctl defrag", endpoints_flag({member->url})};
+  const model::Command defragment{Verb::kCtlDefrag, {}, {member->url}};
   if (!member->voter) {
     return own_step(
-        about, fmt::format("Defragment {}.{}", member->name, explain_promotion(about, {member})),
+        fmt::format("Defragment {}.{}", member->name, explain_promotion(about, {member})),
         {promote_command(about, *member), defragment},
         fmt::format("{} only; it becomes a voter", member->name));
   }
   return own_step(
-      about,
       fmt::format("Defragment {} during off-peak hours{}. It cannot serve clients during that "
                   "time, and its disk needs free space for a copy of the data.",
                   member->name,
@@ -291,14 +291,14 @@ Advice defragment_member(const AdviceCase& about) {
       {defragment}, member->name + " only");
 }
 
-std::optional<Advice> copy_stopped_members(const AdviceCase& about) {
+std::optional<Step> copy_stopped_members(const AdviceCase& about) {
   const auto stopped = members_that(about.facts, [](const AdvisedMember& member) {
     return !member.runs && member.state.contact != model::Contact::kUntried;
   });
   if (!about.facts.protects_data() || stopped.empty()) return std::nullopt;
   const bool is_one = stopped.size() == 1;
   const auto* const evidence =
-      about.facts.loss_rule.empty() ? "The running members seem to have lost data. " : "";
+      about.facts.loss.rule.empty() ? "The running members seem to have lost data. " : "";
   return copy_data_on_hosts(
       about, fmt::format("{}Do not start or replace {} yet: {} may have the only copy of the lost "
                          "data, which the cluster would overwrite. First copy member/snap/db from "
@@ -307,7 +307,7 @@ std::optional<Advice> copy_stopped_members(const AdviceCase& about) {
                          is_one ? "its data directory" : "each data directory"));
 }
 
-std::optional<Advice> save_last_copy(const AdviceCase& about) {
+std::optional<Step> save_last_copy(const AdviceCase& about) {
   using enum ProblemKind;
   constexpr auto kAboutMembers = kinds::kLostMember | kNoQuorum | kFewerMembers | kRemovedMembers |
                                  kUnusableEndpoint | kDifferentData | kCorruptAlarm |
@@ -315,29 +315,28 @@ std::optional<Advice> save_last_copy(const AdviceCase& about) {
   const auto& facts = about.facts;
   const auto* const rule = find_rule(about.rule);
   if (!facts.protects_data() || rule == nullptr ||
-      (about.rule != facts.loss_rule && !kAboutMembers.has(rule->problem)))
+      (about.rule != facts.loss.rule && !kAboutMembers.has(rule->problem)))
     return std::nullopt;
   if (auto copy = copy_stopped_members(about)) return copy;
   const auto different = members_that(facts, [](const AdvisedMember& member) {
     return member.has_other_data && member.state.responds();
   });
   if (different.empty()) return std::nullopt;
-  std::vector<OwnCommand> saves;
+  std::vector<model::Command> saves;
   for (const auto* const member : different) saves.push_back(save_command(*member));
-  return own_step(about,
-                  fmt::format("Do not restart or replace {0} yet: the lost data may still be "
+  return own_step(fmt::format("Do not restart or replace {0} yet: the lost data may still be "
                               "there. First save a snapshot of {0}.",
                               names_of(different)),
                   saves, kSaves);
 }
 
-Advice or_accept_loss(const AdviceCase& about, Advice step) {
-  if (about.rule != about.facts.loss_rule) return step;
+Step or_accept_loss(const AdviceCase& about, Step step) {
+  if (about.rule != about.facts.loss.rule) return step;
   return with_fallback(about, std::move(step), "To accept the loss instead",
-                       "incident accept-loss " + about.facts.loss_id);
+                       {Verb::kAcceptLoss, {about.facts.loss.id}});
 }
 
-Advice save_member_with_other_data(const AdviceCase& about) {
+Step save_member_with_other_data(const AdviceCase& about) {
   const auto* const member = member_in(about);
   const auto& members = about.facts.members;
   if (std::ranges::count_if(members, &AdvisedMember::has_other_data) > 1) {
@@ -357,16 +356,15 @@ Advice save_member_with_other_data(const AdviceCase& about) {
                           "anything or delete any data.");
   }
   return own_step(
-      about,
       fmt::format("Keep clients away from {}, and do not restart it. Save snapshots of it "
                   "and of {}, then replace it as the runbook says.",
                   member->name, good->name),
       {save_command(*member), save_command(*good)}, kSaves);
 }
 
-Advice save_both_leaders(const AdviceCase& about) {
+Step save_both_leaders(const AdviceCase& about) {
   const auto& members = about.facts.members;
-  std::vector<OwnCommand> lines;
+  std::vector<model::Command> lines;
   for (const auto& member : members) {
     if (member.claims_leadership || members.size() == 1) lines.push_back(save_command(member));
   }
@@ -378,7 +376,7 @@ Advice save_both_leaders(const AdviceCase& about) {
   }
   const auto* const leaders = lines.size() > 2 ? "all" : "both";
   // A leader may not answer at this moment.
-  if (lines.empty()) lines.push_back(for_cluster(about, "ctl endpoint status -w table"));
+  if (lines.empty()) lines.push_back(for_cluster(about, as_table(Verb::kCtlEndpointStatus)));
   auto text = fmt::format(
       "Immediately stop all clients that write. Then save the data of {} leaders before you change "
       "anything.",
@@ -392,21 +390,21 @@ Advice save_both_leaders(const AdviceCase& about) {
         "the others to it as the runbook says. If they are meant to be separate, monitor each as "
         "its own cluster.";
   }
-  return own_step(about, std::move(text), lines, kSaves);
+  return own_step(std::move(text), lines, kSaves);
 }
 
-Advice save_each_cluster(const AdviceCase& about) {
+Step save_each_cluster(const AdviceCase& about) {
   std::string text =
       "If an address is wrong, correct it. Otherwise, do not move or delete any data yet: stop the "
       "clients that write, and save a snapshot of each cluster. Then follow the runbook, and keep "
       "the cluster that has your keys, even if it has fewer members.";
-  if (about.facts.clusters.empty()) return {.text = std::move(text)};
-  std::vector<OwnCommand> lines;
+  if (about.facts.clusters.empty()) return {.instruction = std::move(text)};
+  std::vector<model::Command> lines;
   for (const auto& server : about.facts.clusters) lines.push_back(save_command(server));
-  return own_step(about, std::move(text), lines, kSaves);
+  return own_step(std::move(text), lines, kSaves);
 }
 
-Advice make_backup(const AdviceCase& about) {
+Step make_backup(const AdviceCase& about) {
   const auto& members = about.facts.members;
   const auto usable = [](const AdvisedMember& member) {
     return member.voter && member.state.responds();
@@ -415,21 +413,22 @@ Advice make_backup(const AdviceCase& about) {
       members, [&usable](const AdvisedMember& member) { return usable(member) && !member.leader; });
   if (source == members.end()) source = std::ranges::find_if(members, usable);
   if (source == members.end()) return start_missing_voters(about);
-  return own_step(about, "Take a backup now, then find out why the scheduled one failed.",
+  return own_step("Take a backup now, then find out why the scheduled one failed.",
                   {save_command(*source)}, kSaves);
 }
 
-model::Advice inspect_prefix(const AdviceCase& about) {
+Step inspect_prefix(const AdviceCase& about) {
   return own_step(
-      about,
       fmt::format("Find out which keys{} are growing, and stop the client that writes them. "
                   "Deleting keys by hand can break the applications that use them.",
                   about.subject.empty() ? "" : " under " + printable_line(about.subject)),
-      {for_cluster(about, "ctl du --depth=1 " + key_argument(about.subject))},
+      {for_cluster(about,
+                   {Verb::kCtlDu,
+                    {model::flag("depth", "1"), model::key_word(std::string(about.subject))}})},
       "nothing; reads these keys once");
 }
 
-model::Advice end_growth(const AdviceCase& about) {
+Step end_growth(const AdviceCase& about) {
   const auto& facts = about.facts;
   const auto keys = std::ranges::find(facts.growing, about.subject, &ReportedKeys::prefix);
   if (keys == facts.growing.end()) return inspect_prefix(about);
@@ -437,9 +436,26 @@ model::Advice end_growth(const AdviceCase& about) {
   // Something else compacts this cluster, as the API server of Kubernetes does.
   if (keys->is_rewritten() && about.revision > 0 &&
       (!facts.never_compacted || facts.run_by->is_kubernetes))
-    step.text = "Compact now, then find out which client rewrites these keys so often.";
+    step.instruction = "Compact now, then find out which client rewrites these keys so often.";
   about.set_key({keys->culprit});
   return step;
+}
+
+Step recover_data(const AdviceCase& about) {
+  const auto& recovery = about.facts.loss.recovery;
+  if (recovery && !recovery->text.empty()) return to_step(*recovery);
+  return {.instruction =
+              "Start etcd with its old data directory if that still exists. Otherwise restore a "
+              "backup from before the loss: `etcd-monitor backup restore-plan --at=latest` prints "
+              "the steps."};
+}
+
+Step restart_clients(const AdviceCase& about) {
+  if (about.facts.loss.recovery) return recover_data(about);
+  return {.instruction =
+              "Restart the clients that watch or cache keys, such as Kubernetes API servers: they "
+              "are waiting for revisions that will be reused with different contents. If newer "
+              "data exists in a backup or on the disk of a member, save it before it is deleted."};
 }
 
 }  // namespace etcdmon::alert

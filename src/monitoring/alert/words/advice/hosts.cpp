@@ -11,7 +11,7 @@
 
 namespace etcdmon::alert {
 
-using model::Advice;
+using model::Verb;
 
 std::string certificate_command(std::string_view url) {
   const auto [host, port] = address_of(url);
@@ -21,7 +21,7 @@ std::string certificate_command(std::string_view url) {
       shell_word(fmt::format("{}:{}", host_in_url(host), port.empty() ? "2379" : port)));
 }
 
-Advice renew_certificate(const AdviceCase& about) {
+Step renew_certificate(const AdviceCase& about) {
   const auto show_file = [&about](std::string text, const std::string& file) {
     return look_on(
         about.access.monitor_host, std::move(text),
@@ -41,12 +41,12 @@ Advice renew_certificate(const AdviceCase& about) {
   // After a restart of the monitor, it knows no member while all certificates have expired.
   if (member == nullptr) {
     const auto name = about.subject.substr(0, about.subject.find(' '));
-    return {.text =
+    return {.instruction =
                 fmt::format("Renew the certificate{}. etcd reads the new file without a restart.",
                             name.empty() ? "" : " of " + printable_line(name))};
   }
   if (about.subject.ends_with(model::CertificateFacts::kPeerUrl) && !member->peer_urls.empty()) {
-    return look_on({},
+    return look_on(std::string_view(),
                    fmt::format("Renew the peer certificate of {}. etcd reads the new file without "
                                "a restart, and the monitor sees it within an hour.",
                                member->name),
@@ -54,13 +54,13 @@ Advice renew_certificate(const AdviceCase& about) {
   }
   const bool of_metrics = about.subject.ends_with(model::CertificateFacts::kMetricsUrl);
   return look_on(
-      {},
+      std::string_view(),
       fmt::format("Renew the certificate of {}. etcd reads the new file without a restart.",
                   member->name),
       certificate_command(of_metrics ? member->metrics_url : member->url));
 }
 
-Advice read_metrics_page(const AdviceCase& about, const AdvisedMember& member) {
+Step read_metrics_page(const AdviceCase& about, const AdvisedMember& member) {
   auto url = member.metrics_url.empty() ? member.url + "/metrics" : member.metrics_url;
   auto text = fmt::format(
       "Allow this monitor to read the metrics of {}, or set their location with `--metrics-url`.",
@@ -79,7 +79,7 @@ Advice read_metrics_page(const AdviceCase& about, const AdvisedMember& member) {
                  curl(about.access, url) + " | head -n 3");
 }
 
-Advice test_monitors_network(const AdviceCase& about) {
+Step test_monitors_network(const AdviceCase& about) {
   const auto& access = about.access;
   const auto is_local = [](const std::string& url) { return is_local_host(address_of(url).host); };
   const auto urls = answering_urls(about.facts);
@@ -87,35 +87,34 @@ Advice test_monitors_network(const AdviceCase& about) {
   const bool has_files = !access.ca_file.empty() || !access.cert_file.empty();
   // The command needs the monitor's addresses, files or container.
   if (has_local_urls || has_files || !access.enter.empty()) {
-    return own_step(about,
-                    "Check whether applications can reach the members. If they can, repair the "
-                    "monitor's connection, which this command tests; otherwise check the members' "
-                    "hosts.",
-                    {for_cluster(about, "ctl endpoint health")});
+    return own_step(
+        "Check whether applications can reach the members. If they can, repair the "
+        "monitor's connection, which this command tests; otherwise check the members' "
+        "hosts.",
+        {for_cluster(about, {Verb::kCtlEndpointHealth})});
   }
   return {
-      .text =
+      .instruction =
           "Run this command on another machine. If the members respond there, repair the "
           "monitor's network; otherwise check their hosts.",
-      .command = own_command({.user = access.user}, "ctl endpoint health", endpoints_flag(urls)),
+      .script = {.lines = own_command({.user = access.user}, {Verb::kCtlEndpointHealth, {}, urls})},
       .touches = "nothing"};
 }
 
-Advice correct_rule(const AdviceCase& about) {
+Step correct_rule(const AdviceCase& about) {
   if (find_rule(about.subject) != nullptr) {
-    return {.text =
+    return {.instruction =
                 "This is not urgent: this version of etcd does not report what the rule needs. "
                 "Disable the rule if you do not need it."};
   }
-  return look_on(
-      about.access.monitor_host,
+  return own_step(
       fmt::format("Correct the expression of {} in the monitor's configuration: the list of "
                   "rules shows what is missing.",
                   printable_line(about.subject)),
-      "etcd-monitor rules list");
+      {for_cluster(about, {Verb::kRulesList})});
 }
 
-Advice test_endpoint(const AdviceCase& about) {
+Step test_endpoint(const AdviceCase& about) {
   const auto& proxies = about.facts.grpc_proxies;
   if (std::ranges::find(proxies, about.subject) != proxies.end()) {
     return look_on(
@@ -125,7 +124,7 @@ Advice test_endpoint(const AdviceCase& about) {
         "ps -ww -o args -C etcd | grep grpc-proxy");
   }
   for (const auto& [endpoint, fix] : about.facts.endpoint_fixes) {
-    if (endpoint == about.subject) return {.text = fix};
+    if (endpoint == about.subject) return {.instruction = fix};
   }
   const auto& faults = about.facts.tls_faults;
   if (std::ranges::find(faults, about.subject) != faults.end()) {
@@ -143,22 +142,20 @@ Advice test_endpoint(const AdviceCase& about) {
   if (std::ranges::count(about.facts.dead_endpoints, about.subject) > 0)
     return revive_endpoint(about);
   return own_step(
-      about,
       "Correct this endpoint in `--endpoints` or the monitor's configuration, or start etcd "
       "there. If it is running, check its log to see why it is not responding.",
-      {{"ctl endpoint status -w table", endpoints_flag({std::string(about.subject)})}});
+      {{Verb::kCtlEndpointStatus, {"-w", "table"}, {std::string(about.subject)}}});
 }
 
-Advice correct_login(const AdviceCase& about) {
-  if (!about.facts.login_fix.empty()) return {.text = about.facts.login_fix};
+Step correct_login(const AdviceCase& about) {
+  if (!about.facts.login_fix.empty()) return {.instruction = about.facts.login_fix};
   const auto& user = about.access.user;
-  return own_step(about,
-                  user.empty()
+  return own_step(user.empty()
                       ? fmt::format("{} This command shows how to create the user.", kLoginRequired)
                       : fmt::format("Grant {} the missing permissions, or set `--user` to another "
                                     "user. This command lists them, and how to grant them.",
                                     printable_line(user)),
-                  {for_cluster(about, "check permissions")});
+                  {for_cluster(about, {Verb::kCheckPermissions})});
 }
 
 }  // namespace etcdmon::alert

@@ -13,8 +13,8 @@
 
 namespace etcdmon::alert {
 
-using model::Advice;
 using model::Reach;
+using model::Verb;
 
 namespace {
 
@@ -63,7 +63,7 @@ std::string check_published_port(const AdvisedMember& member) {
 }
 
 // Only the monitor cannot reach it.
-Advice repair_own_path(const AdvisedMember& member, const EtcdAccess& access) {
+Step repair_own_path(const AdvisedMember& member, const EtcdAccess& access) {
   const auto address = client_address(member);
   const auto advise = [&](std::string_view how, std::string command) {
     return look_on(access.monitor_host,
@@ -90,8 +90,8 @@ Advice repair_own_path(const AdvisedMember& member, const EtcdAccess& access) {
         "getent hosts " + shell_word(address.host));
   }
   if (is_local_host(address.host) && !member.advertises_url) {
-    return advise(check_published_port(member),
-                  own_command(access, "ctl endpoint status", endpoints_flag({member.url})));
+    auto step = advise(check_published_port(member), {});
+    return own_step(std::move(step.instruction), {{Verb::kCtlEndpointStatus, {}, {member.url}}});
   }
   if (is_local_host(address.host)) {
     return advise(fmt::format("It advertises {}, which only its own machine can use: add a "
@@ -107,12 +107,11 @@ Advice repair_own_path(const AdvisedMember& member, const EtcdAccess& access) {
 
 // The command prints its plan and asks before it changes anything. It has the ID, because the
 // replacement may have the same name when someone runs it again.
-Advice replace_member(const AdviceCase& about, const AdvisedMember& member) {
+Step replace_member(const AdviceCase& about, const AdvisedMember& member) {
   const auto rejoin = about.facts.run_by->rejoin;
-  const auto command =
-      fmt::format("member {} {}", rejoin.empty() ? "replace" : "remove", to_hex(member.id));
+  const model::Command command{rejoin.empty() ? Verb::kMemberReplace : Verb::kMemberRemove,
+                               {to_hex(member.id)}};
   return own_step(
-      about,
       fmt::format("Start the host of {}, and do not restart any other member. If the host is "
                   "permanently lost, {}",
                   member.name,
@@ -135,7 +134,7 @@ bool is_starting(const AdvisedMember* member) {
   return member->state == model::State::kStarting;
 }
 
-Advice advise_on_start(const AdviceCase& about, const AdvisedMember& member) {
+Step advise_on_start(const AdviceCase& about, const AdvisedMember& member) {
   const auto* const finding = model::peer_finding_of(about.facts.peer_findings, member.id);
   if (finding != nullptr && finding->waits()) return end_wait(about, *finding);
   return find_cause_on_hosts(
@@ -178,32 +177,31 @@ std::string new_host_of(const AdviceFacts& facts, const AdvisedMember& member) {
   return only_this && facts.members.size() > 1 ? address_of(member.url).host : std::string();
 }
 
-Advice update_peer_url(const AdviceCase& about, const AdvisedMember& member,
-                       const std::string& host) {
+Step update_peer_url(const AdviceCase& about, const AdvisedMember& member,
+                     const std::string& host) {
   const auto& old_url = member.peer_urls.front();
   const auto scheme = split_url(old_url).scheme;
   const auto url = fmt::format("{}://{}:{}", scheme, host_in_url(host), peer_address(member).port);
-  const auto command =
-      fmt::format("ctl member update {} --peer-urls={}", to_hex(member.id), shell_word(url));
-  return own_step(about,
-                  fmt::format("{} has probably moved: it responds at {}, but the other members "
+  const model::Command command{Verb::kCtlMemberUpdate,
+                               {to_hex(member.id), model::flag("peer-urls", url)}};
+  return own_step(fmt::format("{} has probably moved: it responds at {}, but the other members "
                               "expect it at {}. Give them its new peer URL with this command.",
                               member.name, host, old_url),
                   {for_cluster(about, command)},
                   fmt::format("the member list: the peer URL of {}", member.name));
 }
 
-Advice show_status(const AdviceCase& about, std::string text) {
-  return own_step(about, std::move(text), {for_cluster(about, "ctl endpoint status -w table")});
+Step show_status(const AdviceCase& about, std::string text) {
+  return own_step(std::move(text), {for_cluster(about, as_table(Verb::kCtlEndpointStatus))});
 }
 
 }  // namespace
 
-Advice start_member(const AdviceCase& about, const AdvisedMember& member) {
+Step start_member(const AdviceCase& about, const AdvisedMember& member) {
   const auto& name = member.name;
   if (is_starting(&member)) return advise_on_start(about, member);
   for (const auto& [subject, fix] : about.facts.endpoint_fixes) {
-    if (subject == name) return {.text = fix};
+    if (subject == name) return {.instruction = fix};
   }
   if (member.runs) return repair_own_path(member, about.access);
   if (member.is_undecided) {
@@ -239,7 +237,7 @@ Advice start_member(const AdviceCase& about, const AdvisedMember& member) {
   return if_etcd_does_not_start(about, start_etcd(about.facts, {&member}, std::move(text)));
 }
 
-Advice look_at_hung_member(const AdviceCase& about, const AdvisedMember& member) {
+Step look_at_hung_member(const AdviceCase& about, const AdvisedMember& member) {
   const auto& facts = about.facts;
   if (is_starting(&member)) return advise_on_start(about, member);
   if (may_be_starting(facts, member)) return find_why_silent(about, &member, member.name);
@@ -250,23 +248,22 @@ Advice look_at_hung_member(const AdviceCase& about, const AdvisedMember& member)
       fmt::format("Find out why etcd on {} is hanging: STAT T means that it is stopped, D that it "
                   "is waiting for its disk. Do not restart any other member.{}",
                   member.name, meanwhile(about)));
-  step.command.insert(
+  step.script.lines.insert(
       0, fmt::format("ps -o pid,stat,wchan:20,etime,cmd -C {}; df -h {}; ",
                      distribution::process_name(*facts.run_by), shell_word(about.access.data_dir)));
   return step;
 }
 
-Advice test_reads(const AdviceCase& about, const AdvisedMember& member) {
-  const auto at = endpoints_flag({member.url});
+Step test_reads(const AdviceCase& /*about*/, const AdvisedMember& member) {
   return own_step(
-      about,
       fmt::format("Check which reads fail on {}. If only the second one does, it cannot "
                   "reach the leader.",
                   member.name),
-      {{"ctl get health --consistency=s", at}, {"ctl get health", at}});
+      {{Verb::kCtlGetHealth, {model::flag("consistency", "s")}, {member.url}},
+       {Verb::kCtlGetHealth, {}, {member.url}}});
 }
 
-Advice find_failing_requests(const AdviceCase& about, const AdvisedMember& member) {
+Step find_failing_requests(const AdviceCase& about, const AdvisedMember& member) {
   const auto url = member.metrics_url.empty() ? member.url + "/metrics" : member.metrics_url;
   // Otherwise curl or the certificates are only on the monitor's machine.
   const bool runs_there = about.facts.run_by->has_shell && curl_flags(about.access).empty();
@@ -276,7 +273,7 @@ Advice find_failing_requests(const AdviceCase& about, const AdvisedMember& membe
                      " | grep grpc_server_handled_total | grep -v -e 'code=\"OK\"' -e ' 0$'");
 }
 
-Advice find_stopped_clients(const AdviceCase& about) {
+Step find_stopped_clients(const AdviceCase& about) {
   const auto* const voter = about.facts.find_member(&AdvisedMember::runs, true);
   const auto host = voter == nullptr ? std::string() : voter->host;
   if (const auto api_server_log = about.facts.run_by->api_server_log) {
@@ -295,7 +292,7 @@ Advice find_stopped_clients(const AdviceCase& about) {
 }
 
 // The steps for one member say to leave the others alone, which is right only with a quorum.
-std::optional<Advice> end_outage(const AdviceCase& about) {
+std::optional<Step> end_outage(const AdviceCase& about) {
   const auto* const rule = find_rule(about.rule);
   if (about.facts.has_quorum != false || rule == nullptr ||
       (!kinds::kLostMember.has(rule->problem) && rule->problem != ProblemKind::kCutOffMember))
@@ -305,7 +302,7 @@ std::optional<Advice> end_outage(const AdviceCase& about) {
   return start_missing_voters(about);
 }
 
-std::optional<Advice> bring_back_voters(const AdviceCase& about) {
+std::optional<Step> bring_back_voters(const AdviceCase& about) {
   auto down = missing_voters_of(about.facts);
   std::erase_if(down,
                 [](const AdvisedMember* voter) { return voter->state != model::State::kDown; });
@@ -321,7 +318,7 @@ std::optional<Advice> bring_back_voters(const AdviceCase& about) {
   return after_cause(found, start_missing_voters(about));
 }
 
-Advice find_why_connections_fail(const AdviceCase& about, const AdvisedMember& member) {
+Step find_why_connections_fail(const AdviceCase& about, const AdvisedMember& member) {
   if (member.new_connection == Cause::kTls) {
     return look_on(about.access.monitor_host,
                    fmt::format("Correct the certificate that the TLS error names. This command "
@@ -348,13 +345,13 @@ Advice find_why_connections_fail(const AdviceCase& about, const AdvisedMember& m
                  fill_placeholders(kConnectionsCommand, about));
 }
 
-Advice find_crash_reason(const AdviceCase& about, const AdvisedMember& member) {
+Step find_crash_reason(const AdviceCase& about, const AdvisedMember& member) {
   return find_cause_on_hosts(
       about, &member,
       fmt::format("Find out why etcd on {} keeps exiting.{}", member.name, meanwhile(about)));
 }
 
-Advice correct_client_url(const AdviceCase& about) {
+Step correct_client_url(const AdviceCase& about) {
   const auto* const member = member_in(about);
   if (member != nullptr && member->url.empty()) {
     return look_on(member->host,
@@ -363,14 +360,13 @@ Advice correct_client_url(const AdviceCase& about) {
                                member->name),
                    "ps -ww -o args -C etcd");
   }
-  return own_step(about,
-                  fmt::format("Set `--advertise-client-urls` of {} to an address that clients can "
+  return own_step(fmt::format("Set `--advertise-client-urls` of {} to an address that clients can "
                               "reach.",
                               member == nullptr ? "the member" : member->name),
-                  {for_cluster(about, "ctl member list -w table")});
+                  {for_cluster(about, as_table(Verb::kCtlMemberList))});
 }
 
-Advice start_missing_voters(const AdviceCase& about) {
+Step start_missing_voters(const AdviceCase& about) {
   if (auto copy = copy_stopped_members(about)) return *std::move(copy);
   const auto& facts = about.facts;
   // Reads prove only seconds later that a cluster without a leader has lost its quorum.
@@ -401,7 +397,7 @@ Advice start_missing_voters(const AdviceCase& about) {
       return find_cause_on_hosts(about, nullptr, "Start the members that are stopped.");
     }
     if (facts.voters > 0 && facts.voters <= 2) {
-      return {.text =
+      return {.instruction =
                   "Add members when you can: a cluster of three voters survives the loss of one."};
     }
     return show_status(about, "Wait until all members are healthy, and do not restart anything.");
@@ -420,19 +416,19 @@ Advice start_missing_voters(const AdviceCase& about) {
   return if_etcd_does_not_start(about, start_etcd(facts, missing, std::move(text)));
 }
 
-Advice promote_learner(const AdviceCase& about) {
+Step promote_learner(const AdviceCase& about) {
   const auto* const member = member_in(about);
   if (member == nullptr || about.facts.has_quorum == false)
-    return {.text = "Promote the learner when the cluster has quorum, or remove it."};
+    return {.instruction = "Promote the learner when the cluster has quorum, or remove it."};
   if (auto copy = copy_stopped_members(about); copy && !member->runs) return *std::move(copy);
-  auto step = own_step(about, fmt::format("Promote {} with this command.", member->name),
-                       {for_cluster(about, "ctl member promote " + to_hex(member->id))},
+  auto step = own_step(fmt::format("Promote {} with this command.", member->name),
+                       {for_cluster(about, {Verb::kCtlMemberPromote, {to_hex(member->id)}})},
                        fmt::format("the member list: {} becomes a voting member", member->name));
   return with_fallback(about, std::move(step), "To remove it instead",
-                       "member remove " + to_hex(member->id));
+                       {Verb::kMemberRemove, {to_hex(member->id)}});
 }
 
-Advice repair_links(const AdviceCase& about) {
+Step repair_links(const AdviceCase& about) {
   const auto& facts = about.facts;
   const auto cut_from = [&facts](const AdvisedMember& member) {
     return members_that(facts, [&](const AdvisedMember& other) {
@@ -472,7 +468,7 @@ Advice repair_links(const AdviceCase& about) {
                   other));
 }
 
-Advice test_peer_ports(const AdviceCase& about) {
+Step test_peer_ports(const AdviceCase& about) {
   const auto voters = members_that(
       about.facts, [](const AdvisedMember& member) { return member.voter && member.runs; });
   return look_on(hosts_of(voters),
@@ -481,7 +477,7 @@ Advice test_peer_ports(const AdviceCase& about) {
                  test_peer_ports_of(voters));
 }
 
-Advice test_path_to_leader(const AdviceCase& about) {
+Step test_path_to_leader(const AdviceCase& about) {
   const auto* const member = member_in(about);
   const auto leaders = members_that(about.facts, [member](const AdvisedMember& other) {
     return other.leader && &other != member;
@@ -494,7 +490,7 @@ Advice test_path_to_leader(const AdviceCase& about) {
       test_peer_ports_of(leaders));
 }
 
-Advice start_or_remove_unstarted(const AdviceCase& about, const AdvisedMember& member) {
+Step start_or_remove_unstarted(const AdviceCase& about, const AdvisedMember& member) {
   const auto id = to_hex(member.id);
   const auto* const finding = model::peer_finding_of(about.facts.peer_findings, member.id);
   if (finding != nullptr && finding->waits()) return end_wait(about, *finding);
@@ -514,19 +510,20 @@ Advice start_or_remove_unstarted(const AdviceCase& about, const AdvisedMember& m
                                start + " Members cannot be removed without quorum.");
   if (!is_only_cluster(about.facts)) return find_cause_on_hosts(about, &member, start);
   return if_etcd_does_not_start(
-      about, own_step(about, start + " If this member is not wanted, remove it with this command.",
-                      {for_cluster(about, "ctl member remove " + id)},
+      about, own_step(start + " If this member is not wanted, remove it with this command.",
+                      {for_cluster(about, {Verb::kCtlMemberRemove, {id}})},
                       fmt::format("the member list: {} leaves the cluster", id)));
 }
 
-Advice add_members_again(const AdviceCase& about) {
-  auto advice = make_backup(about);
-  advice.text =
+Step add_members_again(const AdviceCase& about) {
+  auto step = make_backup(about);
+  step.cause.clear();
+  step.instruction =
       "Take a backup now, because there are fewer copies of the data. Do not start the old members "
       "with their old data: they would form a second cluster.";
-  return with_fallback(about, std::move(advice),
+  return with_fallback(about, std::move(step),
                        "Then, for each new member with an empty data directory",
-                       "member add NAME --peer-urls=URL");
+                       {Verb::kMemberAdd, {"NAME", model::flag("peer-urls", "URL")}});
 }
 
 }  // namespace etcdmon::alert

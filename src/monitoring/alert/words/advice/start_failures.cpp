@@ -10,8 +10,8 @@
 
 namespace etcdmon::alert {
 
-using model::Advice;
 using model::PeerFinding;
+using model::Verb;
 
 namespace {
 
@@ -20,12 +20,12 @@ bool can_read_hosts(const AdviceCase& about) {
   return about.access.enter.empty();
 }
 
-std::string check_hosts(const AdviceCase& about) {
+model::Command check_hosts(const AdviceCase& about) {
   const auto& own = about.access.invocations;
   const auto run_by = about.facts.run_by->name;
   const bool is_in_settings = own && (about.access.has_distribution || !own->has_one_cluster);
-  if (run_by.empty() || is_in_settings) return "check --hosts";
-  return fmt::format("check --hosts --distribution={}", run_by);
+  if (run_by.empty() || is_in_settings) return {Verb::kCheckHosts};
+  return {Verb::kCheckHosts, {model::flag("distribution", std::string(run_by))}};
 }
 
 }  // namespace
@@ -36,31 +36,30 @@ bool is_only_cluster(const AdviceFacts& facts) {
          model::find_peer_finding(facts.peer_findings, is_foreign) == nullptr;
 }
 
-Advice if_etcd_does_not_start(const AdviceCase& about, Advice step) {
+Step if_etcd_does_not_start(const AdviceCase& about, Step step) {
   if (!can_read_hosts(about)) return step;
   return with_fallback(about, std::move(step), "If etcd does not come up", check_hosts(about));
 }
 
-Advice copy_data_on_hosts(const AdviceCase& about, std::string text) {
-  if (!can_read_hosts(about)) return {.text = std::move(text)};
-  return own_step(about, text + " This command prints the steps.",
+Step copy_data_on_hosts(const AdviceCase& about, std::string text) {
+  if (!can_read_hosts(about)) return {.instruction = std::move(text)};
+  return own_step(text + " This command prints the steps.",
                   {for_cluster(about, check_hosts(about))});
 }
 
-Advice find_cause_on_hosts(const AdviceCase& about, const AdvisedMember* member, std::string text) {
+Step find_cause_on_hosts(const AdviceCase& about, const AdvisedMember* member, std::string text) {
   if (!can_read_hosts(about)) {
     text += " The log of etcd shows the cause.";
-    if (member == nullptr) return {.text = std::move(text)};
+    if (member == nullptr) return {.instruction = std::move(text)};
     return explain_log(about.facts, *member, std::move(text));
   }
   return own_step(
-      about,
       text +
           " This command reads the members' logs and settings, and prints the cause and its fix.",
       {for_cluster(about, check_hosts(about))});
 }
 
-Advice end_wait(const AdviceCase& about, const PeerFinding& finding) {
+Step end_wait(const AdviceCase& about, const PeerFinding& finding) {
   // The member with the fault may be what the others are waiting for.
   const auto* const faulty =
       finding.fault.empty()
@@ -89,8 +88,8 @@ bool may_be_starting(const AdviceFacts& facts, const AdvisedMember& member) {
   return member.reach == model::Reach::kHung && finding != nullptr && !finding->has_served;
 }
 
-Advice find_why_silent(const AdviceCase& about, const AdvisedMember* member,
-                       const std::string& names) {
+Step find_why_silent(const AdviceCase& about, const AdvisedMember* member,
+                     const std::string& names) {
   return find_cause_on_hosts(
       about, member,
       fmt::format("Do not restart {} before you know the cause: etcd may be hanging, but it may "
@@ -98,7 +97,7 @@ Advice find_why_silent(const AdviceCase& about, const AdvisedMember* member,
                   names));
 }
 
-Advice revive_endpoint(const AdviceCase& about) {
+Step revive_endpoint(const AdviceCase& about) {
   const auto& facts = about.facts;
   const auto* const own = model::peer_finding_at(facts.peer_findings, about.subject);
   if (own != nullptr && own->waits()) return end_wait(about, *own);

@@ -2,10 +2,10 @@
 
 #include "alert/cause/testing/timed_scene.hpp"
 #include "alert/problem/incident/incident_book.hpp"
+#include "alert/rules/impact.hpp"
 #include "alert/testing/followed_incidents.hpp"
 #include "alert/words/advice/advice.hpp"
 #include "alert/words/advice/testing/advised_cluster.hpp"
-#include "alert/words/headline/headline.hpp"
 #include "model/texts.hpp"
 
 namespace etcdmon::alert {

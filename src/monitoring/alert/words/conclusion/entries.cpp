@@ -12,6 +12,7 @@
 #include "alert/problem/maintenance/expected_alerts.hpp"
 #include "alert/problem/occurrences.hpp"
 #include "alert/problem/present_problems.hpp"
+#include "alert/words/headline/headline.hpp"
 
 namespace etcdmon::alert {
 
@@ -143,7 +144,7 @@ std::vector<StatusEntry> status_entries(const model::ClusterView& cluster,
     const auto* const verdict = verdict_about(problem, cluster);
     const auto detail = verdict == nullptr ? std::string() : verdict->detail;
     auto text = leaders[i] == i && !problem.cause ? problem.summary : std::string();
-    if (named && have_same_text(problem, *named) && is_told_by_headline(problem))
+    if (named && share_headline(problem, *named) && is_told_by_headline(problem))
       text = i == 0 || problem.kind != HeadlineKind::kDatabaseFull ? detail : std::string();
     else if (!text.empty() && problem.kind == HeadlineKind::kQuorumLost)
       text = evidence_of_lost_quorum(cluster.assessment).value_or(text);

@@ -9,6 +9,7 @@
 
 #include "alert/engine/engine_state.hpp"
 #include "alert/problem/ranking.hpp"
+#include "alert/words/headline/headline.hpp"
 #include "alert/words/headline/ranked_view.hpp"
 
 namespace etcdmon::alert {
@@ -58,7 +59,7 @@ Problem worst_problem_of(const model::Incident& incident) {
   problem.paused = effect.paused;
   problem.is_start_unobserved = effect.is_start_unobserved;
   problem.is_end_unobserved = incident.is_end_unobserved;
-  problem.worst_of_incident = effect.level;
+  problem.of_incident.impact = effect.level;
   problem.summary = incident.title;
   add_past_state(effect.member_state, problem);
   if (!incident.analysis || ref_of(problem).kind != ProblemKind::kFlapping) return problem;

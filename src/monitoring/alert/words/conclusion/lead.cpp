@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "alert/cause/cause_of.hpp"
 #include "alert/cause/diagnosis.hpp"
 #include "alert/cause/observations.hpp"
 #include "alert/problem/cause_problem.hpp"
 #include "alert/rules/explains.hpp"
+#include "alert/words/advice/advice.hpp"
 
 namespace etcdmon::alert {
 
@@ -60,13 +62,41 @@ bool can_lead_incident(const model::Alert& alert) {
          alert.evidence != model::Evidence::kHidden && !alert.next->text.empty();
 }
 
+// For a known cause whose problem no alert reports, and which was first found at `since`.
+Lead lead_of_cause(const model::Diagnosis& cause, WallTime since, const LeadSources& from) {
+  const auto& input = from.input;
+  const auto* const member = input.assessment.find_member(cause.member);
+  const auto rule = rule_for_cause(cause);
+  auto facts = from.causes.facts_of(input);
+  if (cause.culprit == model::culprits::kMonitorLink) facts.cause = cause;
+  return {std::string(rule), cause.member, model::Severity::kWarning,
+          advise({.facts = facts,
+                  .access = from.access,
+                  .rule = rule,
+                  .subject = cause.member,
+                  .member = member == nullptr ? MemberId{} : member->id,
+                  .revision = common_revision(input.seen),
+                  .since = std::min(since, start_of_diagnosed_problem(input.assessment))})};
+}
+
+Lead lead_of_verdict(const model::Verdict& verdict, const LeadSources& from) {
+  const auto& seen = from.input.seen;
+  return {std::string(rule_of(verdict)), verdict.subject, verdict.severity,
+          advise({.facts = from.causes.facts_of(from.input),
+                  .access = from.access,
+                  .rule = rule_of(verdict),
+                  .subject = verdict.subject,
+                  .member = verdict.member,
+                  .revision = common_revision(seen),
+                  .since = seen.at.wall - (seen.at.steady - verdict.since)})};
+}
+
 }  // namespace
 
 std::optional<Lead> choose_lead(const ClusterView& view, const RankedView& ranked,
-                                const Engine& engine, const RuleInput& input) {
+                                const LeadSources& from) {
   const auto& problem = ranked.named;
-  if (problem && problem->cause)
-    return engine.advice().of(ranked.diagnosis, *problem->since, input);
+  if (problem && problem->cause) return lead_of_cause(ranked.diagnosis, *problem->since, from);
   // A proposed repair is not a problem, but it is the next step if nothing else is wrong.
   for (const auto& alert : *view.alerts) {
     if (!problem && is_proposal(alert->rule)) return lead_of(*alert);
@@ -79,14 +109,9 @@ std::optional<Lead> choose_lead(const ClusterView& view, const RankedView& ranke
     return each.severity >= problem->severity &&
            is_same_problem(ref_of(rule_of(each), each.subject), ref_of(*problem));
   });
-  if (verdict != verdicts.end()) {
-    return Lead{.rule = std::string(rule_of(*verdict)),
-                .subject = verdict->subject,
-                .severity = verdict->severity,
-                .advice = engine.advice().of(*verdict, input)};
-  }
+  if (verdict != verdicts.end()) return lead_of_verdict(*verdict, from);
   // An ended problem keeps its step only while its rule finds something, such as deleted keys.
-  const auto* const alert = problem ? alert_with_step(*problem, engine) : nullptr;
+  const auto* const alert = problem ? alert_with_step(*problem, from.engine) : nullptr;
   if (alert == nullptr || alert->evidence == model::Evidence::kHidden ||
       (problem->until && alert->evidence == model::Evidence::kEnding) || alert->next->text.empty())
     return std::nullopt;

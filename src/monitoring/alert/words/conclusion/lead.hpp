@@ -7,16 +7,24 @@
 #include <span>
 #include <string>
 
-#include "alert/engine/engine.hpp"
+#include "alert/cause/alert_causes.hpp"
+#include "alert/words/command/access.hpp"
 #include "alert/words/headline/ranked_view.hpp"
 #include "model/cluster_view.hpp"
 
 namespace etcdmon::alert {
 
+struct LeadSources {
+  const Engine& engine;
+  const AlertCauses& causes;
+  const EtcdAccess& access;
+  const RuleInput& input;  ///< of the engine's last step
+};
+
 /// The observed problem that the headline names selects the member and the step; without one, the
 /// worst verdict does. nullopt: there is nothing to do. `input` was that of the engine's last step.
 std::optional<model::Lead> choose_lead(const model::ClusterView& view, const RankedView& ranked,
-                                       const Engine& engine, const RuleInput& input);
+                                       const LeadSources& from);
 
 /// Adds the runbook, and the cause if one is measured and explains the problem of the lead.
 /// Otherwise it adds what else was observed.

@@ -9,6 +9,7 @@
 
 #include "alert/problem/maintenance/expected_alerts.hpp"
 #include "alert/problem/present_problems.hpp"
+#include "alert/words/headline/headline.hpp"
 #include "model/periods.hpp"
 
 namespace etcdmon::alert {

@@ -6,7 +6,7 @@
 #include "alert/cause/diagnosis.hpp"
 #include "alert/cause/testing/timed_scene.hpp"
 #include "alert/testing/concluded.hpp"
-#include "alert/words/headline/headline.hpp"
+#include "alert/words/headline/cause_headline.hpp"
 
 namespace etcdmon::alert {
 namespace {
@@ -20,7 +20,7 @@ model::ClusterView status_after(Scene& scene, Duration time) {
   scene.assessment.healthy = true;
   auto& peers = scene.assessment.peers;
   peers.cells.assign(peers.rtt_ms.size(), model::LinkState::kUp);
-  Engine engine("prod");
+  WordedEngine engine("prod");
   (void)engine.step(scene.now, scene.input());
   scene.advance(time);
   (void)engine.step(scene.now, scene.input());

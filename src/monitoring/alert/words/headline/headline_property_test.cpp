@@ -9,7 +9,7 @@
 #include "alert/testing/cluster_state.hpp"
 #include "alert/testing/concluded.hpp"
 #include "alert/words/headline/headline.hpp"
-#include "alert/words/headline/names.hpp"
+#include "base/short_text.hpp"
 #include "base/testing/patterns.hpp"
 
 namespace etcdmon::alert {

@@ -12,7 +12,8 @@
 #include "alert/problem/present_problems.hpp"
 #include "alert/testing/cluster_state.hpp"
 #include "alert/testing/concluded.hpp"
-#include "alert/words/headline/names.hpp"
+#include "base/short_text.hpp"
+#include "base/testing/transcript.hpp"
 #include "model/testing/states.hpp"
 
 namespace etcdmon::alert {
@@ -30,8 +31,6 @@ constexpr auto kCritical = Severity::kCritical;
 struct ClusterCase {
   const char* name;
   std::function<void(ClusterState&)> change;
-  std::string_view text;
-  std::string_view impact;
   Tone tone;
   Impact level = Impact::kNone;
   std::optional<Duration> ago = 10min;  ///< from `since` until now
@@ -47,8 +46,7 @@ TEST_P(ClusterHeadline, IsTheFirstMatchOfTheTable) {
   ClusterState cluster(expected.voters);
   expected.change(cluster);
   const auto found = headline_of(cluster.derives_service().view);
-  EXPECT_EQ(found.text, expected.text);
-  EXPECT_EQ(found.impact, expected.impact);
+  expect_transcript("headlines", {found.text, found.impact});
   EXPECT_EQ(name_of(found.tone), name_of(expected.tone));
   EXPECT_EQ(name_of(found.level), name_of(expected.level));
   std::optional<WallTime> since;
@@ -71,80 +69,64 @@ void split(ClusterState& cluster) {
   cluster.finds(Check::kPartition, kWarning);
 }
 
-constexpr auto kNoWrites = "All writes have failed since {since}.";
 constexpr auto kOutOfReach = "Applications work.";
-constexpr auto kOneDown = "Applications work. infra3 has been down since {since}.";
 
 INSTANTIATE_TEST_SUITE_P(
     Table, ClusterHeadline,
     testing::Values(
-        ClusterCase{"NoMemberResponds", &silence, "Status unknown.",
-                    "No member has responded since {since}. Applications may still work.",
-                    Tone::kUnknown, Impact::kNone, 2min},
+        ClusterCase{"NoMemberResponds", &silence, Tone::kUnknown, Impact::kNone, 2min},
         ClusterCase{"JustRestored",
                     [](ClusterState& c) {
                       silence(c);
                       c.view.observation.membership.restored_as = ClusterId{88};
                     },
-                    "Status unknown.",
-                    "A restored cluster is responding, but is not monitored yet.", Tone::kUnknown,
-                    Impact::kNone, std::nullopt},
+                    Tone::kUnknown, Impact::kNone, std::nullopt},
         ClusterCase{"BeforeTheFirstHealthCheck",
                     [](ClusterState& c) {
                       c.view.assessment.healthy.reset();
                       c.view.observation.last_health_check.reset();
                     },
-                    "Status unknown.", "The first health check has not finished.", Tone::kUnknown,
-                    Impact::kNone, std::nullopt},
+                    Tone::kUnknown, Impact::kNone, std::nullopt},
         ClusterCase{"BehindAProxy",
                     [](ClusterState& c) {
                       c.view.assessment.healthy.reset();
                       c.view.assessment.quorum = {};
                     },
-                    "Status unknown.", "None of the monitor's endpoints lists the members.",
                     Tone::kUnknown, Impact::kNone, std::nullopt},
         ClusterCase{"AMemberIsDownAndQuorumIsNotKnown",
                     [](ClusterState& c) {
                       c.finds(Check::kMemberUnreachable, kWarning, "infra3");
                       c.view.assessment.quorum.has_quorum.reset();
                     },
-                    "Status unknown.", "It is not known yet whether writes work.", Tone::kUnknown,
-                    Impact::kNone, std::nullopt},
-        ClusterCase{"QuorumIsLost", [](ClusterState& c) { c.loses_quorum(); }, "Quorum is lost.",
-                    kNoWrites, Tone::kCritical, Impact::kWritesFail},
+                    Tone::kUnknown, Impact::kNone, std::nullopt},
+        ClusterCase{"QuorumIsLost", [](ClusterState& c) { c.loses_quorum(); }, Tone::kCritical,
+                    Impact::kWritesFail},
         ClusterCase{"AfterARestartOfTheMonitor",
                     [](ClusterState& c) {
                       c.loses_quorum().view.assessment.verdicts[0].since = c.scene.now.steady;
                       c.fires("QuorumLost", kCritical, "", 1h);
                     },
-                    "Quorum is lost.", kNoWrites, Tone::kCritical, Impact::kWritesFail, 1h},
+                    Tone::kCritical, Impact::kWritesFail, 1h},
         ClusterCase{"DataDiffers",
                     [](ClusterState& c) { c.finds(Check::kDataDivergence, kCritical, "infra3"); },
-                    "Members have different data.",
-                    "Applications may have read wrong values since {since}.", Tone::kCritical,
-                    Impact::kWrongData},
+                    Tone::kCritical, Impact::kWrongData},
         ClusterCase{"DataDiffersAndEtcdKnows",
                     [](ClusterState& c) {
                       c.finds(Check::kDataDivergence, kCritical, "infra3", 1h)
                           .finds(Check::kAlarmCorrupt, kCritical, "infra3");
                     },
-                    "Members have different data.",
-                    "Applications may have read wrong values since {since}; all writes fail "
-                    "(CORRUPT alarm).",
                     Tone::kCritical, Impact::kWrongData, 1h},
         ClusterCase{"TwoLeaders", [](ClusterState& c) { c.finds(Check::kSplitBrain, kCritical); },
-                    "There is more than one leader.", "Writes since {since} may be lost.",
                     Tone::kCritical, Impact::kWrongData},
         ClusterCase{"AFullDatabase",
                     [](ClusterState& c) { c.finds(Check::kAlarmNospace, kCritical, "infra3"); },
-                    "The database is full.", kNoWrites, Tone::kCritical, Impact::kWritesFail},
-        ClusterCase{
-            "AnExpiredCertificate",
-            [](ClusterState& c) {
-              c.has_certificate(-3h).fires("CertificateExpired", kCritical, "infra2 client url");
-            },
-            "A certificate has expired.", "New connections to infra2 have failed since {since}.",
-            Tone::kCritical, Impact::kSomeFail, 3h},
+                    Tone::kCritical, Impact::kWritesFail},
+        ClusterCase{"AnExpiredCertificate",
+                    [](ClusterState& c) {
+                      c.has_certificate(-3h).fires("CertificateExpired", kCritical,
+                                                   "infra2 client url");
+                    },
+                    Tone::kCritical, Impact::kSomeFail, 3h},
         ClusterCase{"QuorumIsAboutToBeLost",
                     [](ClusterState& c) {
                       c.tolerates(0)
@@ -152,35 +134,27 @@ INSTANTIATE_TEST_SUITE_P(
                           .finds(Check::kMemberUnreachable, kWarning, "infra3");
                       c.view.assessment.quorum.available = 1;
                     },
-                    "Status unknown.", "It is not known yet whether writes work.", Tone::kUnknown,
-                    Impact::kNone, std::nullopt, 3},
+                    Tone::kUnknown, Impact::kNone, std::nullopt, 3},
         ClusterCase{"NoLeader", [](ClusterState& c) { c.finds(Check::kNoLeader, kCritical); },
-                    "The cluster has no leader.", kNoWrites, Tone::kCritical, Impact::kWritesFail},
+                    Tone::kCritical, Impact::kWritesFail},
         ClusterCase{"AnElection",
                     [](ClusterState& c) { c.finds(Check::kNoLeader, kCritical, "", 3s); },
-                    "The cluster is electing a leader.", "Writes wait until it has one.",
                     Tone::kWarning, Impact::kSlow, 3s},
-        ClusterCase{"ASplitNetwork", &split, "The network is partitioned.",
-                    "Requests to infra4 and infra5 have failed since {since}.", Tone::kWarning,
-                    Impact::kSomeFail},
+        ClusterCase{"ASplitNetwork", &split, Tone::kWarning, Impact::kSomeFail},
         ClusterCase{"AMemberHangs",
                     [](ClusterState& c) { c.finds(Check::kMemberHung, kWarning, "infra2"); },
-                    "infra2 is not responding.", "Requests to infra2 have failed since {since}.",
                     Tone::kWarning, Impact::kSomeFail},
         ClusterCase{"TwoMembersHang",
                     [](ClusterState& c) {
                       c.finds(Check::kMemberHung, kWarning, "infra2")
                           .finds(Check::kReadFailing, kWarning, "infra3", 1h);
                     },
-                    "infra2 and infra3 are not responding.",
-                    "Requests to infra2 and infra3 have failed since {since}.", Tone::kWarning,
-                    Impact::kSomeFail, 1h},
+                    Tone::kWarning, Impact::kSomeFail, 1h},
         ClusterCase{"NoMemberToSpare",
                     [](ClusterState& c) {
                       c.tolerates(0).finds(Check::kMemberUnreachable, kCritical, "infra3");
                     },
-                    "One more failure stops the cluster.", kOneDown, Tone::kCritical, Impact::kNone,
-                    10min, 3},
+                    Tone::kCritical, Impact::kNone, 10min, 3},
         ClusterCase{"NoMemberToSpareAndItsAlerts",
                     [](ClusterState& c) {
                       c.tolerates(0)
@@ -188,29 +162,25 @@ INSTANTIATE_TEST_SUITE_P(
                           .fires("MemberUnreachable", kWarning, "infra3", 20min)
                           .fires("QuorumAtRisk", kWarning);
                     },
-                    "One more failure stops the cluster.", kOneDown, Tone::kWarning, Impact::kNone,
-                    20min, 3},
+                    Tone::kWarning, Impact::kNone, 20min, 3},
         ClusterCase{"AMemberIsDown",
                     [](ClusterState& c) {
                       c.tolerates(1).finds(Check::kMemberUnreachable, kWarning, "infra3");
                     },
-                    "One member is down.", kOneDown, Tone::kWarning},
+                    Tone::kWarning},
         ClusterCase{"ThreeMembersAreDown",
                     [](ClusterState& c) {
                       for (const auto* name : {"infra3", "infra4", "infra5"})
                         c.finds(Check::kMemberUnreachable, kWarning, name);
                       c.tolerates(1).view.assessment.verdicts.back().since += 5min;
                     },
-                    "3 members are down.",
-                    "Applications work. 3 members have been down since {since}.", Tone::kWarning,
-                    Impact::kNone, 5min, 9},
+                    Tone::kWarning, Impact::kNone, 5min, 9},
         ClusterCase{"OnlyTheMonitorCannotReachAMember",
                     [](ClusterState& c) {
                       c.view.assessment.members[2].state.kind = model::State::kOutOfReach;
                       c.finds(Check::kMemberUnreachable, kWarning, "infra3");
                     },
-                    "The monitor cannot reach infra3.",
-                    "Applications work. The other members can reach it.", Tone::kWarning},
+                    Tone::kWarning},
         ClusterCase{"FailingRequestsBesideAMemberThatOnlyTheMonitorMisses",
                     [](ClusterState& c) {
                       c.finds(Check::kMemberUnreachable, kWarning, "infra3");
@@ -218,26 +188,21 @@ INSTANTIATE_TEST_SUITE_P(
                       c.fires("MemberUnreachable", kWarning, "infra3");
                       c.finds(Check::kMemberFlapping, kWarning, "infra1");
                     },
-                    "One member keeps dropping out.",
-                    "Requests to it have failed repeatedly since {since}.", Tone::kWarning,
-                    Impact::kSomeFail},
+                    Tone::kWarning, Impact::kSomeFail},
         ClusterCase{"SlowRequests",
                     [](ClusterState& c) { c.fires("etcdGRPCRequestsSlow", kWarning, "infra1"); },
-                    "Requests are slow.", "The p99 latency has been above 0.14 s since {since}.",
                     Tone::kWarning, Impact::kSlow},
         ClusterCase{"AnyOtherAlert", [](ClusterState& c) { c.fires("PaymentQueue", kWarning); },
-                    "PaymentQueue is firing.", "The backup of prod is 40 h old.", Tone::kNotice},
+                    Tone::kNotice},
         ClusterCase{"AnyOtherCriticalAlert",
                     [](ClusterState& c) {
                       c.fires("PaymentQueue", kCritical).fires("OtherQueue", kWarning);
                     },
-                    "PaymentQueue is firing.", "The backup of prod is 40 h old.", Tone::kCritical},
-        ClusterCase{"Healthy", [](ClusterState&) {}, "Healthy.", "Tolerates the loss of 2 members.",
-                    Tone::kOk, Impact::kNone, std::nullopt},
+                    Tone::kCritical},
+        ClusterCase{"Healthy", [](ClusterState&) {}, Tone::kOk, Impact::kNone, std::nullopt},
         ClusterCase{"InfoAlertsDoNotCount",
                     [](ClusterState& c) { c.tolerates(0).fires("QuorumAtRisk", Severity::kInfo); },
-                    "Healthy.", "It cannot survive the loss of a member.", Tone::kOk, Impact::kNone,
-                    std::nullopt, 1}),
+                    Tone::kOk, Impact::kNone, std::nullopt, 1}),
     testing::PrintToStringParamName());
 
 INSTANTIATE_TEST_SUITE_P(
@@ -247,64 +212,54 @@ INSTANTIATE_TEST_SUITE_P(
                     [](ClusterState& c) {
                       c.finds(Check::kAlarmNospace, kCritical, "infra3", 2h).loses_quorum();
                     },
-                    "Quorum is lost.", kNoWrites, Tone::kCritical, Impact::kWritesFail},
+                    Tone::kCritical, Impact::kWritesFail},
         ClusterCase{"LostQuorumAndDifferentData",
                     [](ClusterState& c) {
                       c.finds(Check::kDataDivergence, kCritical, "infra3", 2h).loses_quorum();
                     },
-                    "Quorum is lost.", kNoWrites, Tone::kCritical, Impact::kWrongData},
+                    Tone::kCritical, Impact::kWrongData},
         ClusterCase{"AFullDatabaseAndAMemberThatIsDown",
                     [](ClusterState& c) {
                       c.tolerates(0)
                           .finds(Check::kMemberUnreachable, kWarning, "infra3")
                           .finds(Check::kAlarmNospace, kCritical, "infra1", 1h);
                     },
-                    "The database is full.", kNoWrites, Tone::kCritical, Impact::kWritesFail, 1h,
-                    3},
+                    Tone::kCritical, Impact::kWritesFail, 1h, 3},
         ClusterCase{"AMemberIsDownAndAnotherAlertIsCritical",
                     [](ClusterState& c) {
                       c.finds(Check::kMemberUnreachable, kWarning, "infra3")
                           .fires("PaymentQueue", kCritical);
                     },
-                    "One member is down.", kOneDown, Tone::kCritical},
+                    Tone::kCritical},
         ClusterCase{"NoMemberToSpareBehindACutLink", [](ClusterState& c) { split(c.tolerates(0)); },
-                    "The network is partitioned.",
-                    "Requests to infra4 and infra5 have failed since {since}.", Tone::kWarning,
-                    Impact::kSomeFail},
-        ClusterCase{
-            "OneMemberIsDownAndAnotherAcceptsNoConnections",
-            [](ClusterState& c) {
-              c.finds(Check::kMemberUnreachable, kWarning, "infra3")
-                  .finds(Check::kNewConnectionsFailing, kWarning, "infra2");
-            },
-            "One member is down.",
-            "Another problem is affecting applications. infra3 has been down since {since}.",
-            Tone::kWarning, Impact::kSomeFail},
-        ClusterCase{
-            "OneMemberIsDownAndThePublishedPortOfAnotherIsSilent",
-            [](ClusterState& c) {
-              c.finds(Check::kMemberUnreachable, kWarning, "infra3")
-                  .finds(Check::kNewConnectionsFailing, kWarning, "infra2");
-              c.view.observation.members[1].fallback = true;
-            },
-            "One member is down.",
-            "Another problem may be affecting applications. infra3 has been down since {since}.",
-            Tone::kWarning, Impact::kSomeFail},
+                    Tone::kWarning, Impact::kSomeFail},
+        ClusterCase{"OneMemberIsDownAndAnotherAcceptsNoConnections",
+                    [](ClusterState& c) {
+                      c.finds(Check::kMemberUnreachable, kWarning, "infra3")
+                          .finds(Check::kNewConnectionsFailing, kWarning, "infra2");
+                    },
+                    Tone::kWarning, Impact::kSomeFail},
+        ClusterCase{"OneMemberIsDownAndThePublishedPortOfAnotherIsSilent",
+                    [](ClusterState& c) {
+                      c.finds(Check::kMemberUnreachable, kWarning, "infra3")
+                          .finds(Check::kNewConnectionsFailing, kWarning, "infra2");
+                      c.view.observation.members[1].fallback = true;
+                    },
+                    Tone::kWarning, Impact::kSomeFail},
         ClusterCase{
             "TheDatabaseIsNearlyFull",
             [](ClusterState& c) { c.has_size(86).fires("QuotaSteps", kCritical, "infra1"); },
-            "The database is nearly full.", "Applications work. When it is full, all writes fail.",
             Tone::kCritical},
         ClusterCase{
             "TheDatabaseHasSpaceAgainAndItsAlertStillFires",
             [](ClusterState& c) { c.has_size(84).fires("QuotaSteps", kCritical, "infra1"); },
-            "Healthy.", "Tolerates the loss of 2 members.", Tone::kOk, Impact::kNone, std::nullopt},
+            Tone::kOk, Impact::kNone, std::nullopt},
         ClusterCase{
             "OneProblemIsOverAndAnotherContinues",
             [](ClusterState& c) {
               c.fires("QuorumLost", kCritical).finds(Check::kMemberUnreachable, kWarning, "infra3");
             },
-            "One member is down.", kOneDown, Tone::kWarning}),
+            Tone::kWarning}),
     testing::PrintToStringParamName());
 
 TEST(ClusterHeadlineOfACutLink, DoesNotSayThatRequestsFailIfAllReachTheLeader) {

@@ -6,6 +6,7 @@
 
 #include "alert/problem/present_problems.hpp"
 #include "alert/words/conclusion/incidents.hpp"
+#include "alert/words/headline/headline.hpp"
 
 namespace etcdmon::alert {
 
@@ -32,8 +33,8 @@ model::IncidentSummary summary_of_ended(const model::Incident& incident, WallTim
   auto problem = worst_problem_of(incident);
   const auto until = incident.effect.until.value_or(ended_at);
   problem.until = until;
-  if (incident.outages) problem.without_writes = incident.outages->total(ended_at);
-  if (was_affected_by(incident, others)) problem.otherwise = kOthersAffect;
+  if (incident.outages) problem.of_incident.without_writes = incident.outages->total(ended_at);
+  if (was_affected_by(incident, others)) problem.otherwise = OtherEffect::kFailure;
   auto headline = describe_end(problem, until);
   headline.level = incident.effect.level;
   return {.headline = with_expired_leases(std::move(headline), incident.expired_leases),

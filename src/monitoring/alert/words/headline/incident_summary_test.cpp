@@ -7,11 +7,12 @@
 
 #include <gtest/gtest.h>
 
+#include "alert/problem/incident/incident_effect.hpp"
 #include "alert/problem/present_problems.hpp"
+#include "alert/rules/impact.hpp"
 #include "alert/testing/cluster_state.hpp"
 #include "alert/testing/concluded.hpp"
 #include "alert/words/conclusion/incidents.hpp"
-#include "alert/words/headline/headline.hpp"
 
 namespace etcdmon::alert {
 namespace {

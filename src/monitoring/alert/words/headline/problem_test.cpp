@@ -2,7 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "alert/words/headline/names.hpp"
+#include "alert/words/headline/headline.hpp"
+#include "base/short_text.hpp"
 
 namespace etcdmon::alert {
 namespace {

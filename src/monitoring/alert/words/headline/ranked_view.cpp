@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "alert/problem/present_problems.hpp"
+#include "alert/words/headline/headline.hpp"
 #include "alert/words/maintenance/texts.hpp"
 #include "model/peer_finding.hpp"
 #include "model/service.hpp"
@@ -22,7 +23,7 @@ using model::Headline;
 using model::Impact;
 using model::Tone;
 
-// `from` has the same text as `problem`.
+// `from` shares its headline with `problem`.
 void merge(const Problem& from, Problem& problem) {
   problem.kind = std::min(problem.kind, from.kind);
   problem.severity = std::max(problem.severity, from.severity);
@@ -111,8 +112,9 @@ Headline healthy(const ClusterView& cluster) {
                             .since = judged.at.wall - (judged.at.steady - judged.service.since)});
   }
   if (cluster.assessment.service.impact == Impact::kSlow)
-    return {
-        .text = "A member is slow.", .impact = std::string(kSomeAreSlow), .tone = Tone::kNotice};
+    return {.text = "A member is slow.",
+            .impact = std::string(text_of(OtherEffect::kSlow)),
+            .tone = Tone::kNotice};
   const int spare = cluster.assessment.quorum.failures_tolerated;
   return {.text = "Healthy.",
           .impact = spare == 0   ? "It cannot survive the loss of a member."
@@ -167,7 +169,7 @@ Headline describe_first(const Problems& problems) {
   auto first = *first_of(problems);
   if (problems.present.empty()) return describe_recovery(first);
   for (const auto& other : std::span(problems.present).subspan(1)) {
-    if (have_same_text(other, first)) merge(other, first);
+    if (share_headline(other, first)) merge(other, first);
   }
   auto out = describe(first);
   for (const auto& problem : problems.present) {

@@ -11,10 +11,9 @@
 #include "alert/problem/maintenance/progress.hpp"
 #include "alert/testing/concluded.hpp"
 #include "alert/testing/scene.hpp"
-#include "alert/words/headline/headline.hpp"
-#include "alert/words/headline/names.hpp"
 #include "alert/words/maintenance/steps.hpp"
 #include "alert/words/maintenance/texts.hpp"
+#include "base/short_text.hpp"
 #include "model/testing/states.hpp"
 
 namespace etcdmon::alert {
@@ -24,7 +23,7 @@ using namespace std::chrono_literals;
 using model::Check;
 using model::Reach;
 using model::StopObstacle;
-using State = model::MaintainedMember::State;
+using WorkState = model::MaintainedMember::State;
 
 // A healthy cluster of which infra2 leads, during the maintenance of all its members.
 struct Work {
@@ -234,7 +233,7 @@ TEST(NextStopText, NamesARepair) {
 TEST(NextStopText, FitsWithLongNames) {
   Work work(5);
   for (auto& member : work.maintenance.members) member.name = std::string(200, 'x');
-  work.maintenance.members[0].state = State::kCatchesUp;
+  work.maintenance.members[0].state = WorkState::kCatchesUp;
   const auto next = find_next_stop(work.view, work.maintenance.members, {});
   EXPECT_LE(count_characters(next.reason), 90U);
   EXPECT_THAT(next.reason, testing::EndsWith(" has not caught up yet."));
@@ -258,15 +257,15 @@ TEST(Maintenance, FollowsEachMember) {
   const auto stopped = work.now();
   work.stop(1);
   auto& first = work.maintenance.members.front();
-  EXPECT_EQ(first.state, State::kStopped);
+  EXPECT_EQ(first.state, WorkState::kStopped);
   EXPECT_EQ(first.stopped_at, stopped);
   work.after(100s);
   work.start(1, 5'000);
-  EXPECT_EQ(first.state, State::kCatchesUp);
+  EXPECT_EQ(first.state, WorkState::kCatchesUp);
   EXPECT_EQ(first.back_at, stopped + 100s);
   work.member(1).lag = 12;
   work.after(20s);
-  EXPECT_EQ(first.state, State::kDone);
+  EXPECT_EQ(first.state, WorkState::kDone);
   EXPECT_EQ(first.done_at, stopped + 120s);
   EXPECT_EQ(work.maintenance.next.member, "infra3");
   // Others take about as long as the first one.
@@ -285,14 +284,14 @@ TEST(Maintenance, NoticesARestartBetweenTwoPulses) {
   page.process_start_time = start_of(work.now() - 24h);
   work.update();
   work.after(1min);
-  EXPECT_EQ(work.maintenance.members[0].state, State::kWaits);
+  EXPECT_EQ(work.maintenance.members[0].state, WorkState::kWaits);
   // The clock of its host was set.
   page.process_start_time = start_of(work.now() - 23h);
   work.update();
-  EXPECT_EQ(work.maintenance.members[0].state, State::kWaits);
+  EXPECT_EQ(work.maintenance.members[0].state, WorkState::kWaits);
   page.process_start_time = start_of(work.now() - 5s);
   work.update();
-  EXPECT_EQ(work.maintenance.members[0].state, State::kDone);
+  EXPECT_EQ(work.maintenance.members[0].state, WorkState::kDone);
   EXPECT_EQ(work.maintenance.members[0].name, "infra1");
 }
 
@@ -363,7 +362,7 @@ TEST(Maintenance, ReportsAMemberThatFailsOutOfTurn) {
     work.start(fails);
     const auto& members = work.maintenance.members;
     EXPECT_EQ(std::ranges::find(members, subject, &model::MaintainedMember::name)->state,
-              State::kDone);
+              WorkState::kDone);
   }
 }
 

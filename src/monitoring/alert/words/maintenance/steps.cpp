@@ -6,9 +6,9 @@
 #include <fmt/format.h>
 
 #include "alert/problem/maintenance/expected_alerts.hpp"
-#include "alert/words/advice/command.hpp"
-#include "alert/words/advice/own_command.hpp"
+#include "alert/words/advice/host_commands.hpp"
 #include "alert/words/advice/steps.hpp"
+#include "alert/words/command/own_command.hpp"
 
 namespace etcdmon::alert {
 
@@ -42,13 +42,10 @@ const AdvisedMember* find_new_leader(const AdviceFacts& facts, const Maintenance
   return best;
 }
 
-Advice move_leader(const AdvisedMember& leader, const AdvisedMember& target,
-                   const EtcdAccess& access) {
-  return {.text = "Transfer leadership to another member, so that writes pause for less than 1 s.",
-          .host = own_command_host(access),
-          .command = own_command(access, "ctl move-leader " + to_hex(target.id),
-                                 endpoints_flag({leader.url})),
-          .touches = fmt::format("{} is the leader", target.name)};
+Step move_leader(const AdvisedMember& leader, const AdvisedMember& target) {
+  return own_step("Transfer leadership to another member, so that writes pause for less than 1 s.",
+                  {{model::Verb::kCtlMoveLeader, {to_hex(target.id)}, {leader.url}}},
+                  fmt::format("{} is the leader", target.name));
 }
 
 }  // namespace
@@ -56,9 +53,9 @@ Advice move_leader(const AdvisedMember& leader, const AdvisedMember& target,
 std::vector<Advice> planned_steps(const model::ClusterView& view, const Maintenance& maintenance,
                                   const EtcdAccess& access, bool is_loss_suspected) {
   auto facts = advice_facts(view.observation, view.assessment);
-  facts.is_loss_suspected = is_loss_suspected;
+  facts.loss.is_suspected = is_loss_suspected;
   const AdviceCase about{.facts = facts, .access = access, .rule = {}, .subject = {}, .member = {}};
-  if (auto copy = copy_stopped_members(about)) return {*std::move(copy)};
+  if (auto copy = copy_stopped_members(about)) return {to_advice(*copy, access)};
   const auto failed = std::ranges::find_if(maintenance.members, is_down_out_of_turn);
   const bool has_failed = failed != maintenance.members.end();
   if (const auto* const stopped = has_failed ? &*failed : first_in(maintenance, State::kStopped)) {
@@ -70,25 +67,25 @@ std::vector<Advice> planned_steps(const model::ClusterView& view, const Maintena
                   stopped->name)
             : fmt::format("Start {} again as soon as your work on it is done.", stopped->name);
     if (member == nullptr) return {{.text = std::move(text)}};
-    return {start_etcd(facts, {member}, std::move(text))};
+    return {to_advice(start_etcd(facts, {member}, std::move(text)), access)};
   }
   if (const auto* const behind = first_in(maintenance, State::kCatchesUp))
     return {{.text = fmt::format("Wait until {} has caught up.", behind->name)}};
   const auto* const next = first_in(maintenance, State::kWaits);
   if (next == nullptr)
     return {{.text = "End the maintenance, so that all alerts are sent again.",
-             .command = own_command(access,
-                                    "maintenance end --cluster=" + shell_word(maintenance.cluster)),
+             .command = own_command(access, {model::Verb::kMaintenanceEnd,
+                                             {model::flag("cluster", maintenance.cluster)}}),
              .touches = "nothing"}};
   const auto* const member = find(facts, next->id);
   if (!maintenance.next.is_safe() || member == nullptr)
     return {{.text = "Do not stop any member until the cause is fixed."}};
   std::vector<Advice> steps;
   const auto* const target = member->leader ? find_new_leader(facts, maintenance) : nullptr;
-  if (target != nullptr)
-    steps.push_back(with_monitor_settings(move_leader(*member, *target, access), access));
-  steps.push_back(restart_etcd(facts, {member},
-                               fmt::format("Do your work on {}, and restart it.", next->name)));
+  if (target != nullptr) steps.push_back(to_advice(move_leader(*member, *target), access));
+  steps.push_back(to_advice(
+      restart_etcd(facts, {member}, fmt::format("Do your work on {}, and restart it.", next->name)),
+      access));
   return steps;
 }
 

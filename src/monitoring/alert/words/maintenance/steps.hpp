@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "alert/cause/facts.hpp"
+#include "alert/words/command/access.hpp"
 #include "model/advice.hpp"
 #include "model/cluster_view.hpp"
 #include "model/maintenance.hpp"

@@ -7,7 +7,7 @@
 
 #include "alert/problem/maintenance/expected_alerts.hpp"
 #include "alert/problem/present_problems.hpp"
-#include "alert/words/headline/names.hpp"
+#include "base/short_text.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::alert {

@@ -65,8 +65,7 @@ TEST(Catalogue, EveryRuleHasAllTexts) {
     EXPECT_FALSE(rule.ended.text.empty());
     const bool names_subject = rule.ended.text.find("{subject}") != std::string_view::npos;
     EXPECT_EQ(names_subject, rule.scope == Scope::kSubject);
-    EXPECT_TRUE(rule.next.make != nullptr || rule.next.for_member != nullptr ||
-                !rule.next.text.empty());
+    EXPECT_TRUE(rule.next.procedure != Procedure::kNone || !rule.next.text.empty());
     if (rule.meaning.kind != HeadlineKind::kOther && rule.meaning.headline.empty()) continue;
     EXPECT_THAT(std::string(rule.meaning.headline), matches_pattern("[A-Ze{].{4,48}\\."));
     EXPECT_THAT(std::string(rule.meaning.impact), matches_pattern("[A-Z].{4,88}\\."));

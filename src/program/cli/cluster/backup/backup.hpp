@@ -10,7 +10,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "alert/words/advice/own_command.hpp"
+#include "alert/words/command/own_command.hpp"
 #include "app/settings.hpp"
 #include "backup/archive.hpp"
 #include "backup/changes/backlog.hpp"

@@ -31,10 +31,10 @@ std::string extract_command(const BackupRequest& request, const std::string& clu
                             const backup::Extraction& extraction, const std::string& file) {
   const auto settings = invocations_like(*request.start_up).backup;
   const bool is_only = request.settings.clusters.size() == 1;
-  return fmt::format("{0}rm -f {1} && etcd-monitor backup extract {2} --rev={3} --file={1}{4}{5}",
-                     settings.setup, backup::shell_word(file),
-                     backup::shell_word(extraction.base.name), extraction.revision, settings.flags,
-                     is_only ? "" : " --cluster=" + backup::shell_word(cluster));
+  return fmt::format(
+      "{0}rm -f {1} && etcd-monitor backup extract {2} --rev={3} --file={1}{4}{5}", settings.setup,
+      backup::shell_word(file), backup::shell_word(extraction.base.name), extraction.revision,
+      to_text(settings.flags), is_only ? "" : " --cluster=" + backup::shell_word(cluster));
 }
 
 // In the local zone, and in milliseconds like the times of backups and segments. The time of a

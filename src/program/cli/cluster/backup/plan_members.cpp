@@ -113,19 +113,19 @@ backup::CheckAccess access_for_check(const StartUp& start, const app::ClusterSet
   // A file that has only the bucket would send the check to this machine.
   if (own.config_file.empty() || (start.loaded.has_default_endpoint && !current.has_answer))
     return access;
-  access.config_flags = std::move(own.cluster.flags);
+  access.config_flags = to_text(own.cluster.flags);
   if (start.loaded.settings.clusters.size() > 1) access.cluster = cluster.name;
   access.endpoints = cluster.endpoints;
   return access;
 }
 
 std::optional<std::string> flags_for_monitor(const StartUp& start) {
-  auto own = invocations_like(start);
+  const auto own = invocations_like(start);
   if (own.config_file.empty()) return std::nullopt;
   // `alerts` has no flags for etcd, so it cannot read a file that is invalid without them.
   auto request = start.request;
   request.arguments = {"--config=" + own.config_file};
-  if (!app::load_settings(request).issues.empty()) return std::move(own.api.flags);
+  if (!app::load_settings(request).issues.empty()) return to_text(own.api.flags);
   return " --config=" + shell_word(own.config_file);
 }
 

@@ -9,8 +9,8 @@
 #include <fmt/format.h>
 
 #include "alert/words/advice/advice.hpp"
-#include "alert/words/advice/command.hpp"
-#include "alert/words/advice/own_command.hpp"
+#include "alert/words/advice/host_commands.hpp"
+#include "alert/words/command/own_command.hpp"
 #include "model/testing/states.hpp"
 
 namespace etcdmon::alert {
@@ -36,7 +36,7 @@ struct AdvisedCluster {
       facts.members.push_back(member);
       facts.endpoints.push_back(member.url);
     }
-    const Invocation with_file{.flags = " --config=/c"};
+    const Invocation with_file{.flags = {model::flag("config", "/c")}};
     access.has_distribution = true;
     access.invocations = std::make_shared<const Invocations>(
         Invocations{.cluster = with_file, .backup = with_file, .ctl = with_file});

@@ -1,10 +1,10 @@
-#include "alert/words/headline/names.hpp"
+#include "base/short_text.hpp"
 
 #include <algorithm>
 
 #include <fmt/format.h>
 
-namespace etcdmon::alert {
+namespace etcdmon {
 
 namespace {
 
@@ -73,4 +73,4 @@ std::string shorten_sentence(std::string_view text, std::size_t room) {
                      words.substr(0, space == std::string_view::npos ? words.size() : space));
 }
 
-}  // namespace etcdmon::alert
+}  // namespace etcdmon

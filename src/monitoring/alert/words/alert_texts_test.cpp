@@ -8,7 +8,7 @@
 namespace etcdmon::alert {
 namespace {
 
-model::Advice step_after_a_second(Engine& engine, Scene& scene) {
+model::Advice step_after_a_second(WordedEngine& engine, Scene& scene) {
   scene.advance(std::chrono::seconds(1));
   (void)engine.step(scene.now, scene.input());
   return *engine.active()->at(0)->next;
@@ -33,7 +33,7 @@ TEST(StepOfAFullDatabase, FollowsItsSizeAndQuota) {
   scene.seen.members[0].status->revision = 500;
   scene.verdict(model::Check::kAlarmNospace, model::Severity::kCritical);
   const auto* const rule = find_rule("AlarmNospace");
-  Engine engine("prod", {{rule, rule->tuning}});
+  WordedEngine engine("prod", {{rule, rule->tuning}});
   for (const auto& row : table) {
     scene.set(kDbSize, row.size * kMegabyte).set(kDbSizeInUse, row.in_use * kMegabyte);
     scene.set(kDbQuota, row.quota * kMegabyte);
@@ -49,7 +49,7 @@ TEST(StepOfAnAlert, EndsWithItsProblemAndReturnsWithIt) {
     SCOPED_TRACE(name_of(check));
     auto scene = Scene::of(3);
     const auto* const rule = find_rule(name_of(check));
-    Engine engine("prod", {{rule, rule->tuning}});
+    WordedEngine engine("prod", {{rule, rule->tuning}});
     scene.verdict(check, model::Severity::kCritical);
     step_after_a_second(engine, scene);
     scene.advance(std::chrono::hours(2));

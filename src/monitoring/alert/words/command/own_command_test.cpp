@@ -1,4 +1,4 @@
-#include "alert/words/advice/own_command.hpp"
+#include "alert/words/command/own_command.hpp"
 
 #include <memory>
 #include <string>
@@ -14,7 +14,7 @@ namespace etcdmon::alert {
 namespace {
 
 EtcdAccess access_with_file(const std::string& file, bool is_service_file = false) {
-  const Invocation with_file{.flags = " --config=" + file};
+  const Invocation with_file{.flags = {model::flag("config", file)}};
   return {.cluster = "prod",
           .invocations =
               std::make_shared<const Invocations>(Invocations{.config_file = file,

@@ -1,4 +1,4 @@
-// alert/words/headline/names.hpp: shortens names and sentences to a number of characters.
+// base/short_text.hpp: shortens names and sentences to a number of characters.
 #pragma once
 
 #include <cstddef>
@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-namespace etcdmon::alert {
+namespace etcdmon {
 
 /// Of UTF-8.
 std::size_t count_characters(std::string_view text);
@@ -22,4 +22,4 @@ std::string first_sentence(std::string_view text);
 /// With a full stop. Omits whole sentences at the end, or else words.
 std::string shorten_sentence(std::string_view text, std::size_t room);
 
-}  // namespace etcdmon::alert
+}  // namespace etcdmon

@@ -5,6 +5,7 @@
 
 #include <gtest/gtest.h>
 
+#include "alert/cause/cause_of.hpp"
 #include "alert/rules/rule.hpp"
 
 namespace etcdmon::alert {

@@ -1,4 +1,4 @@
-#include "alert/words/advice/command.hpp"
+#include "alert/words/advice/host_commands.hpp"
 
 #include <array>
 #include <vector>
