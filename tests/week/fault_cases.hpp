@@ -2,7 +2,6 @@
 #pragma once
 
 #include <string>
-#include <vector>
 
 #include <gtest/gtest.h>
 
@@ -13,7 +12,6 @@ namespace etcdmon::week {
 struct FaultCase {
   std::string name;
   Steps steps;
-  std::vector<std::string> messages;  ///< in the chat
 };
 
 class FaultCases : public testing::TestWithParam<FaultCase> {};
