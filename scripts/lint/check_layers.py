@@ -2,6 +2,7 @@
 """check_layers.py [ROOT]: holds every #include "module/file" against src/layers.txt.
 
 Rules: layer           a module includes only what its line in layers.txt names; tests beside the code obey the same line
+       part            if a module has parts, each includes only those before it. Tests may also include the module's testing/
        detail          x/detail/ is included from x only
        evaluation      only the evaluation diagnoses and ranks: everything else reads its conclusion in the view
        heavy-header    a public header includes no protocol, TLS or format library
@@ -52,6 +53,7 @@ class LayerLine(NamedTuple):
     number: int
     folder: str  # of the module, below the repository
     allowed: Set[str]
+    parts: List[str]  # its folders in their order; empty: they have none
 
 
 def read_layers(path: Path, findings: List[Finding]) -> Dict[str, LayerLine]:
@@ -65,17 +67,20 @@ def read_layers(path: Path, findings: List[Finding]) -> Dict[str, LayerLine]:
             group = line.strip()
             continue
         name, _, rest = line.partition(":")
+        if name == "  parts":
+            list(layers.values())[-1].parts.extend(rest.split())
+            continue
         allowed = set(rest.split())
         # Each line may name only modules above it: that is what rules cycles out.
         for module in sorted(allowed - {"*"} - set(layers)):
             findings.append(Finding(path, number, "layers-file", f"{name.strip()} names {module}, which is not above it"))
-        layers[name.strip()] = LayerLine(number, f"src/{group}{name.strip()}", allowed)
+        layers[name.strip()] = LayerLine(number, f"src/{group}{name.strip()}", allowed, [])
     return layers
 
 
 def check_unused(root: Path, layers_file: Path, layers: Dict[str, LayerLine]) -> List[Finding]:
     findings = []
-    for module, (number, folder, allowed) in layers.items():
+    for module, (number, folder, allowed, _) in layers.items():
         if not (root / folder).is_dir():
             findings.append(Finding(layers_file, number, "layers-file", f"there is no {folder}"))
             continue
@@ -114,6 +119,17 @@ def check_incidents(path: Path, number: int, line: str) -> List[Finding]:
     return [Finding(path, number, "records", f"{found.group(0)} is for the ProblemBook: read the ProblemChange")] if found else []
 
 
+def check_part(path: Path, number: int, order: List[str], own: str, target: str) -> List[Finding]:
+    """`own`: the folder of the file, directly below its module."""
+    order = [*order, "testing"]
+    part = target.split("/")[1]
+    is_test = path.name.endswith("_test.cpp") or "testing" in path.parts
+    if own not in order or part not in order:
+        return [Finding(path, number, "part", f"{own if own not in order else target} is in none of the parts in layers.txt")]
+    may_include = is_test if part == "testing" else order.index(part) <= order.index(own)
+    return [] if may_include else [Finding(path, number, "part", f"{own} must not include {part} ({target})")]
+
+
 def check_file(root: Path, path: Path, layers: Dict[str, LayerLine]) -> List[Finding]:
     findings = []
     parts = path.relative_to(root).parts
@@ -142,6 +158,8 @@ def check_file(root: Path, path: Path, layers: Dict[str, LayerLine]) -> List[Fin
             continue
         if module and to[0] != module and "*" not in allowed and to[0] not in allowed:
             findings.append(Finding(path, number, "layer", f"{module} must not include {to[0]} ({target})"))
+        if to[0] == module and layers[module].parts:
+            findings += check_part(path, number, layers[module].parts, parts[3], target)
         if DECIDES.match(target) and not may_decide(module, path.relative_to(root)):
             findings.append(Finding(path, number, "evaluation", f"{target} is private to the evaluation: read ClusterView::conclusion"))
         if "detail" in to[1:-1] and to[0] != module:

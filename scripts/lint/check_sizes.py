@@ -6,7 +6,7 @@ Rules: header-size      a header has at most 250 lines
        source-size      a source or test file has at most 600 lines
        function-size    a function has at most 60 lines, not counting those that only list data
        parameters       a constructor takes at most 5 parameters; beyond that an Options struct
-       members          a class has at most 15 data members
+       members          a class has at most 15 data members, and a struct 30
        opening-line     a header opens with `// dir/file.hpp: what for.`
        pragma-once      a header has #pragma once
        name             no Manager, Helper, Util, Info or Impl: they do not say what a thing does
@@ -25,7 +25,9 @@ HEADER_LINES = 250
 SOURCE_LINES = 600
 FUNCTION_LINES = 60
 CONSTRUCTOR_PARAMETERS = 5
-DATA_MEMBERS = 15
+DATA_MEMBERS = {"class": 15, "struct": 30}
+NO_DATA = {"static", "using", "friend", "enum", "class", "struct", "operator", "static_assert"}
+ENDS_FUNCTION = {"(", ")", "const", "noexcept", "override", "final", "&", "&&"}
 # A PIMPL's nested `Impl` is the one name that may stand alone.
 EMPTY_NAME = re.compile(r"\w(Manager|Helper|Helpers|Util|Utils|Info|Impl)$")
 EMPTY_FILE = re.compile(r"(^|_)(manager|helper|helpers|util|utils|info|impl)(_test)?$")
@@ -105,9 +107,21 @@ def parameters(source: Source, opening: int) -> int:
 
 
 def data_members(source: Source, brace: int) -> int:
-    """Members named like_this_, which only classes have: those of plain structs have no underscore at the end."""
-    inside = range(brace + 1, source.partner[brace])
-    return sum(source.parent[at] == brace and source.text(at).endswith("_") and source.text(at + 1) in (";", "{", "=", "[") for at in inside)
+    """Declarations that end with a name or its initializer, and are not static."""
+    count = 0
+    words: List[str] = []
+    for at in range(brace + 1, source.partner[brace]):
+        if source.parent[at] != brace:
+            continue
+        text = source.text(at)
+        if text == ";":
+            declarator = words[:words.index("=")] if "=" in words else words
+            while declarator[-1:] in (["{"], ["}"], ["["], ["]"]):
+                declarator.pop()
+            count += len(declarator) > 1 and NO_DATA.isdisjoint(declarator) and declarator[-1] not in ENDS_FUNCTION
+        ends_body = text == "{" and source.is_block(at)
+        words = [] if text == ";" or ends_body else [*words, text]
+    return count
 
 
 def check_classes(path: Path, source: Source) -> List[Finding]:
@@ -127,9 +141,9 @@ def check_classes(path: Path, source: Source) -> List[Finding]:
         if source.text(brace) != "{":
             continue
         members = data_members(source, brace)
-        if members > DATA_MEMBERS:
+        if members > DATA_MEMBERS[token.text]:
             findings.append(Finding(path, token.line, "members",
-                                    f"{name} has {members} data members, at most {DATA_MEMBERS}: give a part of them a class of its own"))
+                                    f"{name} has {members} data members, at most {DATA_MEMBERS[token.text]}: give a part of them a type of its own"))
         for at in range(brace + 1, source.partner[brace]):
             is_constructor = source.parent[at] == brace and source.text(at) == name and source.text(at + 1) == "("
             if is_constructor and source.text(at - 1) != "~" and parameters(source, at + 1) > CONSTRUCTOR_PARAMETERS:

@@ -12,7 +12,7 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 SCRIPTS = HERE.parent.parent / "scripts/lint"
 RULES = {
-    "layers": {"layer", "detail", "evaluation", "records", "heavy-header", "relative", "layers-file", "system-header", "platform"},
+    "layers": {"layer", "part", "detail", "evaluation", "records", "heavy-header", "relative", "layers-file", "system-header", "platform"},
     "coroutines": {"await-with-lambda", "await-with-aggregate", "lambda-coroutine", "await-in-condition",
                    "await-in-list", "await-in-range-for", "two-awaits", "detached", "catch-all", "timer-race", "sleep-in-unit-test"},
     "errors": {"message-search"},
