@@ -27,7 +27,7 @@ constexpr VerbDefinition define_verb(CommandFamily family, std::string_view word
 }
 
 constexpr std::array kVerbs{
-#define VERB(name, family, words, traits) define_verb(CommandFamily::family, words, traits),
+#define ETCDMON_VERB(name, family, words, traits) define_verb(CommandFamily::family, words, traits),
 #include "model/verbs.def"
 };
 

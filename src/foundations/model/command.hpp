@@ -19,7 +19,7 @@ enum class CommandFamily : std::uint8_t {
 };
 
 enum class Verb : std::uint8_t {
-#define VERB(name, family, words, traits) name,
+#define ETCDMON_VERB(name, family, words, traits) name,
 #include "model/verbs.def"
 };
 
