@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "etcd/address_book.hpp"
 #include "model/etcd_release.hpp"
 
 namespace etcdmon::membership {
@@ -134,7 +135,22 @@ model::Release oldest_release(const ClusterState& state) {
   return oldest.value_or(model::Release{});
 }
 
+// `snapshot restore` without further flags gives its member the peer URL http://localhost:2380.
+Error refuse_local_peer(const NewMember& joining, const MemberState& local) {
+  return refusal(fmt::format(
+      "{} has the peer URL {}, which {} cannot reach from another host. First give it the URL at "
+      "which it listens for peers: etcd-monitor ctl member update {} --peer-urls=URL",
+      local.title(), fmt::join(local.peer_urls, ","), joining.name, to_hex(local.id)));
+}
+
+bool are_local(const std::vector<std::string>& urls) {
+  return !urls.empty() && std::ranges::all_of(urls, etcd::is_local_address);
+}
+
 NextStep add(const NewMember& joining, const ClusterState& state) {
+  const auto local = std::ranges::find_if(state.members, are_local, &MemberState::peer_urls);
+  if (local != state.members.end() && !are_local(joining.peer_urls))
+    return refuse_local_peer(joining, *local);
   const auto release = oldest_release(state);
   const auto needed = model::voters_needed_to_add(release, state.voters());
   const auto* const failed = find_failed_voter(state, {});

@@ -45,6 +45,11 @@ MemberState serving_leader() {
   return member;
 }
 
+MemberState on_localhost(MemberState member) {
+  member.peer_urls = {"http://localhost:2380"};
+  return member;
+}
+
 MemberState lagging(std::uint64_t number) {
   auto member = voter(number);
   member.applied_index = 10;
@@ -120,6 +125,16 @@ INSTANTIATE_TEST_SUITE_P(
     Table, PlanOf,
     testing::Values(
         PlanCase{"AddToThree", add_m4(), {{leader(1), voter(2), voter(3)}}, "add start promote"},
+        PlanCase{"AddToALocalPeer", add_m4(), {{on_localhost(leader(1))}}, "", "member update a1 "},
+        PlanCase{"AddOnTheHostOfALocalPeer",
+                 {Kind::kAdd, "m4", {.peer_urls = {"http://127.0.0.1:2480"}}},
+                 {{on_localhost(leader(1))}},
+                 "add start promote"},
+        PlanCase{"ReplaceBesideALocalPeer",
+                 replace_m2(),
+                 {{on_localhost(leader(1)), voter(2, false), voter(3)}},
+                 "remove:a2",
+                 "member update a1 "},
         PlanCase{
             "AddWhileAnotherIsDown",
             add_m4(),
