@@ -57,6 +57,13 @@ etcd 10:00:01.32 INFO  ==> The remote cluster ID is different from the local clu
       {"KubeadmWithExpiredCertificate",
        "error syncing endpoints with etcd: x509: certificate has expired or is not yet valid",
        {"certificate has expired or is not yet valid"}},
+      {"ApiServerWithExpiredCertificate",
+       "addrConn.createTransport failed to connect: remote error: tls: expired certificate",
+       {"remote error: tls: expired certificate"}},
+      {"ApiServerSeesAnExpiredServer",
+       "addrConn.createTransport failed to connect: x509: certificate has expired or is not yet "
+       "valid",
+       {"certificate has expired or is not yet valid"}},
       {"PatroniLosesEtcd",
        R"(2026-03-01 10:00:00,100 INFO: no action. I am (db1), the leader with the lock
 2026-03-01 10:00:03,400 ERROR: Request to server http://10.0.0.1:2379 failed: MaxRetryError("[Errno 111] Connection refused")

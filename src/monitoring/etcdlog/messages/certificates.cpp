@@ -20,10 +20,42 @@ constexpr std::string_view kShowCertificate =
     "2>/dev/null | openssl "
     "x509 -noout -subject -issuer -dates -ext subjectAltName,extendedKeyUsage; done";
 
+constexpr std::string_view kRenewClientCertificate =
+    "Renew the client's certificate, and restart the client. For an API server of kubeadm, run "
+    "`kubeadm certs renew apiserver-etcd-client` on its host. etcd needs no restart.";
+
 }  // namespace
 
 std::vector<KnownMessage> certificate_messages() {
   return {
+      {.texts = {{"x509: certificate has expired"}},
+       .with = {"rejected connection on client endpoint"},
+       .level = SourceLevel::kNone,
+       .kind = CauseKind::kCertificate,
+       .severity = Severity::kCritical,
+       .headline = "A client's certificate has expired, or the clock is wrong.",
+       .meaning =
+           "etcd refuses the client whose address is in this line. If that is the member's "
+           "own address, the client may be its gateway, which uses the member's certificate.",
+       .next = kRenewClientCertificate,
+       .runbook = "CertificateExpired",
+       .sample =
+           R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"embed/config_logging.go:170","msg":"rejected connection on client endpoint","remote-addr":"10.0.0.7:45110","server-name":"","error":"tls: failed to verify certificate: x509: certificate has expired or is not yet valid: current time 2026-03-01T10:00:00Z is after 2026-02-27T08:00:00Z"})log",
+       .written_by = kGo},
+      // Only a client logs these contexts, so the remote side is etcd.
+      {.texts = {{"remote error: tls: expired certificate"}},
+       .with = {"addrConn.createTransport", "error reading server preface"},
+       .level = SourceLevel::kNone,
+       .kind = CauseKind::kCertificate,
+       .severity = Severity::kCritical,
+       .headline = "etcd has rejected this client's certificate as expired.",
+       .meaning = "The program that wrote this line cannot connect. The certificate that etcd "
+                  "presents was accepted.",
+       .next = kRenewClientCertificate,
+       .runbook = "CertificateExpired",
+       .sample =
+           R"log(W0301 10:00:00.100000       1 logging.go:55] [core] grpc: addrConn.createTransport failed to connect to {Addr: "10.0.0.1:2379"}. Err: connection error: desc = "error reading server preface: remote error: tls: expired certificate")log",
+       .written_by = kGo},
       {.texts = {{"certificate has expired or is not yet valid"},
                  {"tls: expired certificate"},
                  {"certificate has expired"}},
