@@ -110,8 +110,13 @@ Step revive_endpoint(const AdviceCase& about) {
     if (member.reach == model::Reach::kUnstarted && member.host == host)
       return start_or_remove_unstarted(about, member);
   }
-  const bool is_stranger = facts.has_quorum == true && !is_local_host(host) &&
-                           std::ranges::count(facts.members, host, &AdvisedMember::host) == 0;
+  // A local address may be the published port of any member that does not respond.
+  const auto may_be_there = [&host](const AdvisedMember& member) {
+    return member.host == host || (is_local_host(host) && (!member.state.responds() ||
+                                                           address_of(member.url).host == host));
+  };
+  const bool is_stranger =
+      facts.has_quorum == true && std::ranges::none_of(facts.members, may_be_there);
   const auto url = printable_line(about.subject);
   return find_cause_on_hosts(
       about, nullptr,

@@ -76,6 +76,16 @@ TEST(StartFailures, AtAnEndpointDependOnTheMemberList) {
   }
 }
 
+TEST(StartFailures, AtALocalEndpointAreAMembersOnlyIfOneIsDown) {
+  const std::string url = "http://127.0.0.4:2379";
+  AdvisedCluster cluster;
+  cluster.facts.dead_endpoints = {url};
+  EXPECT_THAT(cluster.about("EndpointUnusable", "", url),
+              HasSubstr("The member list does not have " + url));
+  EXPECT_THAT(cluster.down("s3").about("EndpointUnusable", "", url),
+              HasSubstr("Start etcd at " + url));
+}
+
 TEST(StartFailures, AreSuspectedOfMembersWhoseAddressesNeedALogin) {
   AdvisedCluster cluster;
   cluster.facts.has_quorum = false;
