@@ -79,6 +79,11 @@ AdvisedMember member_of(const model::MemberFacts& facts, const model::MemberAsse
                            (judged.cause == Cause::kTimeout || judged.cause == Cause::kUnreachable);
   if (facts.new_connection && facts.new_connection->error)
     member.new_connection = facts.new_connection->error->cause;
+  member.stopped_while_full =
+      judged.state == model::State::kDown && judged.cause == Cause::kRefused &&
+      std::ranges::any_of(assessment.verdicts, [&judged](const model::Verdict& verdict) {
+        return verdict.check == model::Check::kAlarmNospace && verdict.since < judged.since;
+      });
   member.may_be_lost =
       !member.runs && host_silent && assessment.at.steady - judged.since >= kGoneLong;
   return member;

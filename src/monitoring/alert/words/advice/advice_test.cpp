@@ -185,6 +185,8 @@ const std::vector<StepCase> kSteps = {
        cluster.facts.filling.repair = {"The monitor is repairing the database.", "",
                                        "etcd-monitor repair list --cluster=shop", "nothing"};
      }},
+    {"AfterACrash", "AlarmNospace", "s2",
+     [](AdvisedCluster& cluster) { cluster.down("s3")["s3"].stopped_while_full = true; }},
     {"AndCorrupt", "AlarmNospace", "s2",
      [](AdvisedCluster& cluster) { cluster.facts.corrupt = true; }},
     {"WithAMemberDown", "QuotaSteps", "s1", s3_is_down},

@@ -182,6 +182,24 @@ Step reclaim_space(const AdviceCase& about, bool disarms) {
   return step;
 }
 
+// etcd crashes if a defragmentation fills its disk, and the other members probably have such disks
+// too. `reclaim` would stop them as well.
+Step look_at_disks_first(const AdviceCase& about, const Members& stopped, Step reclaim) {
+  const auto voters =
+      members_that(about.facts, [](const AdvisedMember& each) { return each.voter; });
+  const bool has_shell = about.facts.run_by->has_shell;
+  auto step = look_on(
+      hosts_of(voters),
+      fmt::format("{0} stopped while the database was full, perhaps because a defragmentation "
+                  "filled the disk. Make room for a copy of the database on every member's disk, "
+                  "and then start {0}.",
+                  names_of(stopped)),
+      has_shell ? "df -h " + shell_word(about.access.data_dir) : std::string());
+  step.then = {"If it stays down, and only if the other disks have room",
+               std::move(reclaim.commands)};
+  return step;
+}
+
 Step empty_database(const AdviceCase& about) {
   const auto& facts = about.facts;
   if (facts.space.remedy == Remedy::kDisarm)
@@ -206,7 +224,13 @@ Step recover_space_by_hand(const AdviceCase& about) {
                           "Do not disarm: CORRUPT is active too, and disarming clears both alarms. "
                           "First find the member whose hash differs from the others.");
   }
-  return with_prevention(empty_database(about), about.facts, true);
+  auto step = empty_database(about);
+  const auto stopped = members_that(about.facts, [](const AdvisedMember& member) {
+    return member.voter && member.stopped_while_full;
+  });
+  if (!stopped.empty() && about.facts.space.remedy == Remedy::kReclaim)
+    return look_at_disks_first(about, stopped, std::move(step));
+  return with_prevention(std::move(step), about.facts, true);
 }
 
 }  // namespace
