@@ -57,6 +57,9 @@ INSTANTIATE_TEST_SUITE_P(
         RuleForm{"QuotedInExpression", with("\"etcd\"} == 0", "\u201Cetcd\u201D} == 0"),
                  "own.yml:5: groups[0].rules[0].expr: Down: column 8: unexpected \"\u201C\"; in "
                  "bytes, it is \"\\xe2\\x80\\x9c\""},
+        RuleForm{"OnlyAList", "- alert: Down\n  expr: up == 0\n", "has no `groups`"},
+        RuleForm{"OnlyARule", "alert: Down\nexpr: up == 0\n", "has no `groups`"},
+        RuleForm{"OnlyAGroup", "name: etcd\nrules: []\n", "has no `groups`"},
         RuleForm{"BlankInExpression", with(" == ", "\u00A0== "), R"(\xc2\xa0)"},
         RuleForm{"DashInExpression", with("== 0", "== \u22121"), R"(\xe2\x88\x92)"},
         RuleForm{"QuotedSeverity", with("critical", "\u201Ccritical\u201D"),

@@ -25,7 +25,11 @@ class RuleFileReader : private NodeReader {
     const auto* const spec = operator_spec(document_root);
     if (spec != nullptr) refuse_repeated(document_root, {});
     const auto& root = spec != nullptr ? *spec : document_root;
-    if (is_section(root, "", {"groups"})) {
+    if (lacks_groups(root)) {
+      refuse(root.line, {},
+             "has no `groups`; begin with `groups: [{name: NAME, rules: [...]}]`, and put the "
+             "rules there");
+    } else if (is_section(root, "", {"groups"})) {
       std::size_t place = 0;
       for (const auto* group : entries(root.find("groups"), "groups"))
         take_group(*group, fmt::format("groups[{}]", place++));
@@ -39,6 +43,13 @@ class RuleFileReader : private NodeReader {
   static const Node* operator_spec(const Node& root) {
     const auto* const kind = root.find("kind");
     return kind != nullptr && kind->text == "PrometheusRule" ? root.find("spec") : nullptr;
+  }
+
+  // Pages about Prometheus often show only a rule, a list of rules, or one group.
+  static bool lacks_groups(const Node& root) {
+    return root.kind == Node::Kind::kList ||
+           (root.find("groups") == nullptr &&
+            (root.find("alert") != nullptr || root.find("rules") != nullptr));
   }
 
   void take_group(const Node& group, const std::string& path) {
