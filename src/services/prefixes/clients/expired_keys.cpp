@@ -54,7 +54,9 @@ std::string reason_of(const LeaseExpiry& expiry) {
   if (expiry.stall)
     return fmt::format("Just before, the cluster was slow or unavailable for {}.",
                        human_duration(*expiry.stall));
-  return expiry.were_renewed
+  if (!expiry.were_renewed)
+    return "The monitor has counted renewals too briefly to tell whether any are missing.";
+  return *expiry.were_renewed
              ? "The cluster was working, so their clients have stopped or cannot reach it."
              : "No renewals are missing, so these leases may have been meant to expire.";
 }
@@ -139,18 +141,19 @@ alert::Finding describe_expiry(const LeaseExpiry& expiry, const ExpiredKeys& key
   return {.summary = fmt::format("{} expired in {}{}.", leases, cluster,
                                  deleted.empty() ? "" : ", which deleted " + deleted),
           .detail = reason_of(expiry) + (deleted.empty() ? " Their keys are not known." : ""),
-          .value = expiry.were_renewed ? expiry.percent() : 0,
+          .value = expiry.were_renewed == true ? expiry.percent() : 0,
           .since = expiry.until.steady};
 }
 
 model::Event event_of(const LeaseExpiry& expiry, const alert::Finding& finding,
                       const std::string& cluster) {
-  return {.kind = model::EventKind::kLeasesExpired,
-          .severity = expiry.were_renewed ? model::Severity::kWarning : model::Severity::kInfo,
-          .cluster = cluster,
-          .subject = cluster,
-          .text = fmt::format("{} {}", finding.summary, finding.detail),
-          .at = expiry.until.wall};
+  return {
+      .kind = model::EventKind::kLeasesExpired,
+      .severity = expiry.were_renewed == true ? model::Severity::kWarning : model::Severity::kInfo,
+      .cluster = cluster,
+      .subject = cluster,
+      .text = fmt::format("{} {}", finding.summary, finding.detail),
+      .at = expiry.until.wall};
 }
 
 }  // namespace etcdmon::prefixes

@@ -70,6 +70,10 @@ double RenewalRates::steady_before(SteadyTime at) const {
   return highest;
 }
 
+bool RenewalRates::covers_time_before(SteadyTime at) const {
+  return !scraped_.empty() && at - scraped_.front().from >= kSteadyFor;
+}
+
 double RenewalRates::lowest_after(SteadyTime at) const {
   double lowest = kInfiniteRate;
   for (std::size_t i = 1; i < scraped_.size(); ++i) {
@@ -203,7 +207,7 @@ void LeaseExpiries::end_expiry() {
         expiry->expired / Seconds(std::min<Duration>(usual_.covered, kUsualExpiriesCover)).count();
   if (!is_reported) return;
   // These renewals must not be missed again at the next expiry.
-  if (expiry->were_renewed) renewals_.clear();
+  if (expiry->were_renewed == true) renewals_.clear();
   ended_ = expiry;
 }
 
@@ -223,7 +227,11 @@ void LeaseExpiries::find_reason(LeaseExpiry& expiry) const {
                                                *expiry.leases_before > *stall_->leases_before);
     if (!have_resumed || are_replaced) expiry.stall = stall_->until - stall_->since;
   }
-  expiry.were_renewed = are_missing || (expiry.stall && renewals_.has_any());
+  expiry.were_renewed.reset();
+  if (are_missing || (expiry.stall && renewals_.has_any()))
+    expiry.were_renewed = true;
+  else if (renewals_.covers_time_before(expiry.from.steady))
+    expiry.were_renewed = false;
 }
 
 // After a stall, a single lease matters: it may be that of an application's leader.

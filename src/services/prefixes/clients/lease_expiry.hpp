@@ -27,6 +27,8 @@ class RenewalRates {
   /// Of the rates that cover no other time; minus infinite: there is none.
   double highest_within(SteadyTime from, SteadyTime until) const;
   bool has_any() const;
+  /// Whether the minute before `at` was counted.
+  bool covers_time_before(SteadyTime at) const;
 
  private:
   struct Interval {
@@ -49,8 +51,9 @@ struct LeaseExpiry {
   std::optional<double> leases_before{};  ///< nullopt: the monitor may not list them
   /// How long the cluster was slow or unavailable just before; nullopt: it worked.
   std::optional<Duration> stall{};
-  /// Clients were keeping them alive. False: they may have been meant to expire.
-  bool were_renewed = false;
+  /// Clients were keeping them alive. False: they may have been meant to expire. nullopt: the
+  /// renewals were counted too briefly to tell.
+  std::optional<bool> were_renewed{};
 
   /// Of `leases_before`; 0 if that is unknown.
   double percent() const;

@@ -45,6 +45,7 @@ class LeasedCluster {
       if (const auto read = expiries_.take_revisions()) reads.emplace_back(read->first, read->last);
       if (const auto expiry = expiries_.take_ended()) {
         const auto finding = describe_expiry(*expiry, {}, "prod");
+        were_renewed = expiry->were_renewed;
         reports.push_back(fmt::format("{} {:.0f}{}", finding.summary, *finding.value,
                                       expiry->stall ? " stall" : ""));
       }
@@ -71,6 +72,7 @@ class LeasedCluster {
   }
 
   std::vector<std::string> reports;  ///< with the value of the rule
+  std::optional<bool> were_renewed;  ///< of the last report
   std::vector<std::pair<std::int64_t, std::int64_t>> reads;
 
  private:
@@ -192,6 +194,15 @@ TEST(LeaseExpiries, AreReportedIfTheyAreUnusual) {
     row.play(cluster);
     EXPECT_EQ(cluster.reports, row.reports) << row.name;
     if (row.reports.empty()) EXPECT_THAT(cluster.reads, testing::IsEmpty()) << row.name;
+  }
+}
+
+TEST(LeaseExpiries, MissNoRenewalsOnlyIfThoseWereCountedForAMinute) {
+  for (const auto& [before, expected] : {std::pair(30s, std::optional<bool>()), {300s, false}}) {
+    LeasedCluster cluster(200);
+    cluster.run(before, 0, 100).run(10s, 150, 100).run(2min, 0, 100);
+    ASSERT_EQ(cluster.reports.size(), 1U);
+    EXPECT_EQ(cluster.were_renewed, expected);
   }
 }
 
