@@ -108,9 +108,12 @@ Found find_by_certificate(const Distribution& run_by, std::string_view installer
 Found find_kubeadm(const ReadFile& read_file) {
   ETCDMON_TRY(auto member, find_by_certificate(detail::kubeadm(), "kubeadm", read_file));
   if (!member) return member;
-  if (const auto pod = read_file("/etc/kubernetes/manifests/etcd.yaml"))
+  if (const auto pod = read_file("/etc/kubernetes/manifests/etcd.yaml")) {
+    // With an external etcd, kubeadm writes no such manifest.
+    member->distribution = detail::kubeadm().name;
     member->election_timeout =
         election_timeout_in(election_timeout_of_pod(config::decode_text(*pod)));
+  }
   return member;
 }
 

@@ -47,7 +47,7 @@ TEST(DistributionDefaults, FollowFromTheFilesOfTheHost) {
       {{{kubeadm, ""}}, {}, "|" + kubeadm + "||1s|16MiB"},
       {{{kubeadm, ""}, {"/etc/kubernetes/manifests/etcd.yaml", "    - --election-timeout=2500\n"}},
        {},
-       "|" + kubeadm + "||2.5s|16MiB"},
+       "kubeadm|" + kubeadm + "||2.5s|16MiB"},
       {{{"/etc/kubernetes/pki/etcd/ca.crt", ""}}, {}, "|||1s|16MiB"},
       {{{k3s, ""}}, {}, "k3s|" + k3s + "|http://{host}:2381/metrics|5s|64MiB"},
       {{{rke2, ""}}, {}, "rke2|" + rke2 + "|http://{host}:2381/metrics|5s|16MiB"},
@@ -78,7 +78,7 @@ TEST(DistributionDefaults, DoNotDependOnLineEndsQuotesOrComments) {
           "    # - --election-timeout=9000{0}",
           end, item);
       EXPECT_EQ(implied_settings({{kubeadm, ""}, {"/etc/kubernetes/manifests/etcd.yaml", pod}}, {}),
-                "|" + kubeadm + "||2.5s|16MiB")
+                "kubeadm|" + kubeadm + "||2.5s|16MiB")
           << pod;
     }
     for (const std::string_view value : {"2500", " 2500 # slow disks", "\"2500\" # slow disks"}) {
