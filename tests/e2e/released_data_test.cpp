@@ -89,6 +89,8 @@ nlohmann::json reworded(const nlohmann::json& recorded) {
       {"The members run a release with known faults.",
        "The members run a release with known bugs."}};
   auto answer = recorded;
+  // Neither is the text of an event from the audit log. Its `detail` is.
+  if (answer.contains("detail") && answer["detail"].contains("remote")) answer.erase("text");
   if (answer.is_structured()) {
     for (auto& part : answer) part = reworded(part);
   } else if (answer.is_string() && today.contains(answer.get<std::string>())) {
