@@ -273,7 +273,12 @@ TEST_P(Addresses, ALoadBalancerIsRecognisedAndAllMembersAreFound) {
   for (std::size_t turn = 1; turn <= 4; ++turn) {
     balancer.set_target(cluster.endpoint(turn % 3));
     balancer.reset_all();
-    if (turn == 1) monitor.until(has(Check::kLoadBalancer, url), 6s, "recognised");
+    if (turn == 1) {
+      monitor.until(has(Check::kLoadBalancer, url), 6s, "recognised");
+      // m1 may be in doubt for a moment, while the monitor moves to its own URL.
+      monitor.stays([](const model::ClusterView& view) { return view.assessment.healthy != false; },
+                    1s, "no false alarm");
+    }
     monitor.until(all_healthy(3), 5s, "healthy");
     monitor.stays(all_healthy(3), 2s, "remains healthy");
   }

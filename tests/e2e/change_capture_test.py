@@ -408,6 +408,8 @@ class SmallVolume(CaptureCase):
         self.backup("now")
         filler.write_bytes(bytes(shutil.disk_usage(volume).free - 100_000))
         self.put("small")
+        # Otherwise the commit of this write doubles the database, perhaps after the backup has made room for it.
+        self.ctl("defrag")
         self.backup("now")
         self.assertEqual(len(self.segments()), 1, "the log before the last backup gives way")
         filler.unlink()
