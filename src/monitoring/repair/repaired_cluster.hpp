@@ -2,17 +2,13 @@
 // it.
 #pragma once
 
-#include <chrono>
-#include <cstdint>
 #include <string>
 #include <vector>
 
-#include "alert/cause/facts.hpp"
 #include "async/task.hpp"
 #include "base/result.hpp"
-#include "etcd/cluster_state.hpp"
-#include "model/cluster_view.hpp"
 #include "model/event.hpp"
+#include "repair/changed_cluster.hpp"
 #include "repair/plan.hpp"
 #include "repair/readiness.hpp"
 #include "repair/settings.hpp"
@@ -20,12 +16,8 @@
 namespace etcdmon::repair {
 
 /// Threads: the loop only.
-class RepairedCluster {
+class RepairedCluster : public ChangedCluster {
  public:
-  virtual ~RepairedCluster() = default;
-
-  /// The last assessment; null: there is none yet.
-  virtual model::ClusterViewPtr view() const = 0;
   /// The other name in the configuration under which this cluster is repaired; empty: none.
   virtual std::string other_name() const = 0;
   /// Why an operator allows no repair of any cluster: see StopState::obstacle(). Empty: repairs may
@@ -39,18 +31,8 @@ class RepairedCluster {
   /// See repair::check_access().
   virtual Task<Result<void>> check_access() = 0;
 
-  /// Asks all members now. Errors: a member does not answer reads within `patience`, as during a
-  /// defragmentation.
-  virtual Task<Result<etcd::ClusterState>> read_state(std::chrono::seconds patience) = 0;
-  /// See repair::run_step().
-  virtual Task<Result<void>> run_step(Step step, etcd::ClusterState state) = 0;
-  /// Makes a backup before a step deletes the history, unless one has all data up to `revision`.
-  /// Takes some minutes at most. Returns a sentence: which backup there is, or why there is none.
-  virtual Task<std::string> back_up(std::int64_t revision) = 0;
   /// Ends backups and verifications of the cluster, since a full database must not wait for them.
   virtual void end_other_work() = 0;
-  /// The live keys that fill the database, if any.
-  virtual alert::Filling filling() const = 0;
   /// Closes the connections that these calls have opened.
   virtual Task<> disconnect() = 0;
 

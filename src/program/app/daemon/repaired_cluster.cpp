@@ -10,7 +10,6 @@
 
 #include "alert/rules/reported.hpp"
 #include "alert/rules/rule.hpp"
-#include "app/cluster_options.hpp"
 #include "app/daemon/backups.hpp"
 #include "app/daemon/cluster_access.hpp"
 #include "app/daemon/cluster_mute.hpp"
@@ -18,19 +17,14 @@
 #include "app/daemon/monitored_clusters.hpp"
 #include "app/daemon/repair_alerts.hpp"
 #include "app/notifications.hpp"
+#include "app/repair_backup.hpp"
 #include "app/settings.hpp"
-#include "archiver/backup_command.hpp"
 #include "async/task.hpp"
-#include "base/units.hpp"
 #include "repair/steps.hpp"
 
 namespace etcdmon::app {
 
 namespace {
-
-// A full database refuses all writes meanwhile.
-constexpr std::chrono::seconds kMaxBackup{30};
-constexpr std::uint64_t kBytesPerSecond = 50'000'000;
 
 // Empty: there is none.
 std::string find_backup_with(const Backups& backups, const std::string& cluster,
@@ -44,46 +38,6 @@ std::string find_backup_with(const Backups& backups, const std::string& cluster,
         state != "doubtful")
       return backup.value("name", "");
   return {};
-}
-
-Task<Result<archiver::BackupOutput>> run_backup(Executor executor, archiver::BackupInput input,
-                                                std::chrono::seconds limit) {
-  auto child = archiver::start_backup_command(executor, {"now", "--no-verify"});
-  if (!child) co_return child.error();
-  const auto deadline = std::chrono::steady_clock::now() + limit;
-  auto output =
-      co_await archiver::finish_backup_command(*std::move(child), std::move(input), deadline);
-  if (!output && output.error().code == ErrorCode::kDeadlineExceeded)
-    output.error().message = fmt::format("it took longer than {}", human_duration(limit));
-  co_return output;
-}
-
-// Takes 30 s and 20 s for each GB at most, whatever happens to the storage. Returns a sentence:
-// which backup there is, or why there is none.
-//
-// `revision`: a backup of this revision has all data. `db_size` is in bytes.
-Task<std::string> back_up_for_repair(const Repairs::Parts& parts, std::string cluster,
-                                     std::int64_t revision, std::uint64_t db_size) {
-  constexpr std::string_view kNone = "No backup was taken before the history was deleted: {}.";
-  if (!parts.settings.backup.is_configured())
-    co_return fmt::format(kNone, "`backup` is not configured");
-  const auto existing = find_backup_with(parts.backups, cluster, revision);
-  if (!existing.empty())
-    co_return fmt::format("Backup {} already contains all the data.", existing);
-  const std::chrono::seconds limit = kMaxBackup + std::chrono::seconds(db_size / kBytesPerSecond);
-  // Writes may be failing meanwhile, and the limit has no time for compression.
-  auto settings = parts.settings;
-  settings.backup.compression = backup::CompressionFormat::kNone;
-  auto configuration = child_configuration(settings, cluster);
-  if (!configuration) co_return fmt::format(kNone, configuration.error().message);
-  archiver::BackupInput input{.cluster = cluster, .configuration = *std::move(configuration)};
-  const auto output = co_await run_backup(parts.executor, std::move(input), limit);
-  parts.backups.list_again(cluster);
-  if (!output) co_return fmt::format(kNone, output.error().message);
-  std::string text = "A backup was taken before the history was deleted.";
-  for (const auto& warning : output->warnings)
-    text += fmt::format(" Warning: {}{}", warning, warning.ends_with('.') ? "" : ".");
-  co_return text;
 }
 
 // Longer than a step may take.
@@ -185,9 +139,15 @@ Task<Result<void>> Repairs::Cluster::run_step(repair::Step step, etcd::ClusterSt
 Task<std::string> Repairs::Cluster::back_up(std::int64_t revision) {
   // The repair may end with these keys as its result.
   co_await update_filling();
+  const bool is_configured = parts_.settings.backup.is_configured();
+  const auto existing = is_configured ? find_backup_with(parts_.backups, name_, revision) : "";
+  if (!existing.empty())
+    co_return fmt::format("Backup {} already contains all the data.", existing);
   const auto seen = view();
   const std::uint64_t db_size = seen ? seen->metrics.db_size.value_or(0) : 0;
-  co_return co_await back_up_for_repair(parts_, name_, revision, db_size);
+  auto text = co_await back_up_for_repair(parts_.executor, parts_.settings, name_, db_size);
+  if (is_configured) parts_.backups.list_again(name_);
+  co_return text;
 }
 
 void Repairs::Cluster::end_other_work() {
