@@ -100,6 +100,7 @@ TABLE: Dict[str, Row] = {
     "repair approve": Row("5f3b9a10 --comment=now", runs=False),
     "repair list": Row(cluster=True),
     "repair move-leader": Row("m1", cluster=True, runs=False),
+    "repair now": Row("--dry-run", cluster=True),
     "repair plan": Row(cluster=True),
     "repair reject": Row("5f3b9a10 --comment=later", runs=False),
     "repair resume": Row("--comment=solved", cluster=True, runs=False),

@@ -136,8 +136,9 @@ std::int64_t free_percent(const MemberState& member) {
   return member.db_size <= 0 ? 0 : 100 * (member.db_size - member.db_size_in_use) / member.db_size;
 }
 
-alert::SpacePlan space_plan_of(const ClusterFacts& facts, bool has_compacted) {
-  alert::SpaceFacts space{.has_alarm = true, .live_bytes = facts.live_bytes};
+alert::SpaceFacts space_facts_of(const ClusterFacts& facts) {
+  alert::SpaceFacts space{.has_alarm = facts.state.has_alarm(model::AlarmType::kNospace),
+                          .live_bytes = facts.live_bytes};
   std::int64_t revision = 0;
   for (const auto& member : facts.state.members) {
     if (!member.up) continue;
@@ -148,8 +149,14 @@ alert::SpacePlan space_plan_of(const ClusterFacts& facts, bool has_compacted) {
                            .in_use = member.db_size_in_use,
                            .quota = member.db_size_quota});
   }
-  space.compaction = has_compacted ? alert::Compaction::kMeasured
-                                   : alert::compaction_at(facts.compacted, revision);
+  space.compaction = alert::compaction_at(facts.compacted, revision);
+  return space;
+}
+
+alert::SpacePlan space_plan_of(const ClusterFacts& facts, bool has_compacted) {
+  auto space = space_facts_of(facts);
+  space.has_alarm = true;
+  if (has_compacted) space.compaction = alert::Compaction::kMeasured;
   return alert::plan_space(space);
 }
 

@@ -14,6 +14,7 @@ namespace etcdmon::repair {
 /// The repairs that would help and that `settings.repairs` allows, the most urgent first.
 std::vector<Plan> needed_repairs(const RemediationSettings& settings, const ClusterFacts& facts);
 
+alert::SpaceFacts space_facts_of(const ClusterFacts& facts);
 /// What is left to do about a full database: the same plan as in the next step of its alert.
 /// `has_compacted`: the repair has done that, which also brings the sizes up to date.
 alert::SpacePlan space_plan_of(const ClusterFacts& facts, bool has_compacted = false);

@@ -11,6 +11,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/units.hpp"
+#include "cli/cluster/repair_now.hpp"
 #include "cli/command/interrupt.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/print_json.hpp"
@@ -311,12 +312,15 @@ Result<Exit> move_leader_off(const MonitorClient& monitor, const RepairOptions& 
 Command repair_command() {
   return {
       .name = "repair",
-      .summary = "list, approve and reject cluster repairs",
+      .summary = "free a full database; list, approve and reject cluster repairs",
       .notes =
-          "Repairs are enabled by a cluster's `remediation` setting. Run the command as the "
+          "The monitor's own repairs are enabled by a cluster's `remediation` setting. For those, "
+          "run the command as the\n"
           "monitor's user, or with a token.\n\nExit "
           "code 0: done; 1: failed; 2: invalid flags or arguments; 130: interrupted.",
       .examples =
+          "  etcd-monitor repair now\n"
+          "  etcd-monitor repair now --endpoints=etcd1:2379 --dry-run\n"
           "  etcd-monitor repair list\n"
           "  etcd-monitor repair list --cluster=prod -o json\n"
           "  etcd-monitor repair plan --cluster=prod\n"
@@ -326,6 +330,7 @@ Command repair_command() {
           "  etcd-monitor repair stop-all --comment='network maintenance'\n"
           "  etcd-monitor repair move-leader m1 && systemctl restart etcd\n",
       .subcommands = {
+          repair_now_command(),
           {"list", "", "print the repairs with their steps, and what each cluster is waiting for",
            on_monitor(list_repairs)},
           {"plan", "",
