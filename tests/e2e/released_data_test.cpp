@@ -205,6 +205,10 @@ TEST_P(ReleasedData, FilesKeepEveryRecord) {
   // The pages of a pager that is no longer configured would be closed.
   const auto monitor =
       start_on_files(has("state/sent.jsonl") ? pager_at("http://" + unreachable_.address()) : "");
+  // These come first: after ten seconds, the unreachable cluster changes the incidents.
+  if (has("state/incident.json")) expect_kept(monitor, incident_in("state/incident.json"));
+  if (GetParam() != "0.1.0")
+    expect_kept(monitor, {"state/incidents.json", "/api/v1/incidents", {"headline"}});
   std::vector<RecordedAnswer> answers = {
       // The texts and value of an alert are stored when its state changes, not with each
       // evaluation; alerts-history.json has them. A headline, a next step, the folding, the
@@ -221,9 +225,6 @@ TEST_P(ReleasedData, FilesKeepEveryRecord) {
       {"state/events.json", "/api/v1/events", kNamesOfMembers},
       {"state/metrics-history.json", metrics_path(json("state/metrics-history.json"))},
   };
-  if (GetParam() != "0.1.0")
-    answers.push_back({"state/incidents.json", "/api/v1/incidents", {"headline"}});
-  if (has("state/incident.json")) answers.push_back(incident_in("state/incident.json"));
   if (has("state/writes.json")) answers.push_back(writes_in("state/writes.json"));
   for (const auto& answer : answers) expect_kept(monitor, answer);
 
