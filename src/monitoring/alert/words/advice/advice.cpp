@@ -70,10 +70,10 @@ std::string value_of_placeholder(std::string_view name, const AdviceCase& about)
 }
 
 // If the member is not known, the step is to start those that are missing.
-template <Step (*kStep)(const AdviceCase&, const AdvisedMember&)>
+template <Step (*StepOfMember)(const AdviceCase&, const AdvisedMember&)>
 Step for_member(const AdviceCase& about) {
   const auto* const own = member_in(about);
-  return own == nullptr ? start_missing_voters(about) : kStep(about, *own);
+  return own == nullptr ? start_missing_voters(about) : StepOfMember(about, *own);
 }
 
 // clang-format off
