@@ -93,6 +93,16 @@ WallTime began_at(const EventLogEntry& event) {
   return at ? *at : event.at;
 }
 
+std::string phrase_of(const EventLogEntry& event) {
+  auto text = first_sentence(event.text);
+  const bool is_alert = event.type == "alert_firing" || event.type == "alert_pending";
+  // The text of a user's rule may begin with any name.
+  const bool is_users = is_alert && alert::find_rule(event.subject) == nullptr;
+  const std::array names{member_of(event), event.cluster, event.subject,
+                         is_users ? text.substr(0, text.find(' ')) : std::string()};
+  return as_phrase(std::move(text), names);
+}
+
 class EventList {
  public:
   explicit EventList(WallTime from) : from_(from) {}
@@ -133,8 +143,7 @@ class EventList {
       occurrence = {.at = at,
                     .cause = cause,
                     .member = member_of(event),
-                    .text = as_phrase(first_sentence(event.text),
-                                      std::array{member_of(event), event.cluster, event.subject}),
+                    .text = phrase_of(event),
                     .event_type = event.type};
     } else {
       occurrence.until = std::max(at, occurrence.until.value_or(occurrence.at));

@@ -218,12 +218,15 @@ TEST(Explain, FindsEventsWithoutValues) {
 }
 
 TEST(Explain, JoinsAlertsOfTheSameRule) {
-  QuietPast quiet;
-  for (int i = 1; i <= 3; ++i)
-    quiet.add(seconds(300 - i), "alert_firing", "FsyncSlow", fmt::format("Disk {} is slow.", i));
-  const auto found = explain(quiet.past());
-  ASSERT_EQ(found.occurrences.size(), 1U);
-  EXPECT_EQ(found.occurrences[0].text, "Disk 1 is slow (3 alerts like this)");
+  // A user's text keeps its capital.
+  for (const auto& [rule, word] : {std::pair("FsyncSlow", "disk"), {"OwnRule", "Disk"}}) {
+    QuietPast quiet;
+    for (int i = 1; i <= 3; ++i)
+      quiet.add(seconds(300 - i), "alert_firing", rule, fmt::format("Disk {} is slow.", i));
+    const auto found = explain(quiet.past());
+    ASSERT_EQ(found.occurrences.size(), 1U);
+    EXPECT_EQ(found.occurrences[0].text, fmt::format("{} 1 is slow (3 alerts like this)", word));
+  }
 }
 
 TEST(Explain, ListsTheCauseAndTheLastOfTooManyEvents) {
