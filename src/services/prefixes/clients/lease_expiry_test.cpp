@@ -198,7 +198,7 @@ TEST(LeaseExpiries, AreReportedIfTheyAreUnusual) {
 }
 
 TEST(LeaseExpiries, MissNoRenewalsOnlyIfThoseWereCountedForAMinute) {
-  for (const auto& [before, expected] : {std::pair(30s, std::optional<bool>()), {300s, false}}) {
+  for (const auto& [before, expected] : {std::pair(50s, std::optional<bool>()), {300s, false}}) {
     LeasedCluster cluster(200);
     cluster.run(before, 0, 100).run(10s, 150, 100).run(2min, 0, 100);
     ASSERT_EQ(cluster.reports.size(), 1U);
