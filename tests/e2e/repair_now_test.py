@@ -106,8 +106,9 @@ class RepairNowNightly(Case):
 
     def test_no_member_is_defragmented_after_one_has_crashed(self) -> None:
         self.start_cluster(self.QUOTA)
+        # In the other order, the member that stops may be the only full one. m1 receives the writes.
+        self.cluster.kill(next(name for name in self.cluster.names[1:] if name != self.cluster.leader()))
         self.fill()
-        self.cluster.kill(next(name for name in self.cluster.names if name != self.cluster.leader()))
         self.assertIn("make room on all disks", self.repair("--yes", code=1))
         self.assertTrue(self.cluster.ctl("get", "big0", "--rev=2", "--keys-only").strip())
 
