@@ -12,7 +12,7 @@ namespace etcdmon::model {
 
 /// How a command gets its settings.
 enum class CommandFamily : std::uint8_t {
-  kCluster,  ///< `bench`, `check` and `member`
+  kCluster,  ///< `bench`, `check`, `member` and `repair now`
   kBackup,
   kCtl,
   kApi,  ///< it asks the monitor, and does not connect to etcd
