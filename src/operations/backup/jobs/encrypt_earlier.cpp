@@ -209,13 +209,13 @@ PlainFiles plain_files_in(const OwnFiles& files) {
 }
 
 // An encrypted backup cannot be verified later.
-Result<void> verify_pending(Archive& archive, const etcd::Credentials& login, EncryptionRun& run,
+Result<void> verify_pending(Archive& archive, EncryptionRun& run,
                             std::vector<BackupRecord>& backups) {
   if (!archive.job().settings().verify.enabled) return {};
   for (auto& backup : backups) {
     if (backup.encryption || backup.verification.state != Verification::State::kPending) continue;
     if (!run.may_begin()) break;
-    ETCDMON_TRY(auto verified, verify_stored(archive, backup.name, login));
+    ETCDMON_TRY(auto verified, verify_stored(archive, backup.name));
     backup = std::move(verified.record);
     run.note(verified.saved);
   }
@@ -224,8 +224,7 @@ Result<void> verify_pending(Archive& archive, const etcd::Credentials& login, En
 
 }  // namespace
 
-Result<PlainFiles> encrypt_earlier_files(Archive& archive, const etcd::Credentials& login,
-                                         Deadline until) {
+Result<PlainFiles> encrypt_earlier_files(Archive& archive, Deadline until) {
   auto& job = archive.job();
   const auto& encryption = job.settings().encryption;
   if (!encryption.enabled)
@@ -241,7 +240,7 @@ Result<PlainFiles> encrypt_earlier_files(Archive& archive, const etcd::Credentia
   // Otherwise each file would be fetched in vain.
   if (const auto valid = job.wait(check_recipients(encryption.recipients)); !valid)
     return valid.error();
-  if (const auto verified = verify_pending(archive, login, run, files.backups); !verified)
+  if (const auto verified = verify_pending(archive, run, files.backups); !verified)
     run.note(verified);
   for (const auto& backup : files.backups)
     if (backup.has_plain_file() && run.may_begin()) run.note(encrypt_backup(archive, backup));

@@ -10,10 +10,8 @@ namespace etcdmon::backup {
 /// Replaces the plain backups and segments of the job's cluster, if is_key_tested(). Each one is
 /// deleted only after its replacement was stored and read back, and the next run completes what an
 /// interrupted one has begun. No further file is begun after `until`. Returns what remains.
-/// `login`: for backups that must be verified first; see RestoreTest.
 ///
 /// Errors: kFailedPrecondition: encryption is off; those of listing the archive.
-Result<PlainFiles> encrypt_earlier_files(Archive& archive, const etcd::Credentials& login,
-                                         Deadline until);
+Result<PlainFiles> encrypt_earlier_files(Archive& archive, Deadline until);
 
 }  // namespace etcdmon::backup

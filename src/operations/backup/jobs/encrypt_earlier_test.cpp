@@ -135,7 +135,7 @@ class EarlierFiles : public testing::TestWithParam<bool> {
   }
   BackupRecord earlier() { return archive_->list_backups().value().at(1); }
   PlainFiles run(Deadline until = Deadline::max()) {
-    return encrypt_earlier_files(*archive_, {}, until).value();
+    return encrypt_earlier_files(*archive_, until).value();
   }
 
   void expect_restorable() {

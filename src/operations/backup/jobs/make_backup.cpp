@@ -138,8 +138,7 @@ Result<std::string> pack_backup(Archive& archive, const BackupOrder& order,
       if (const auto done = job.wait(decompress_file(record, file, snapshot)); !done)
         return done.error();
     }
-    ETCDMON_TRY(record.verification,
-                verify_received(archive, record, snapshot, order.access.login));
+    ETCDMON_TRY(record.verification, verify_received(archive, record, snapshot));
   }
   if (settings.encryption.enabled) {
     job.restart_timeout();

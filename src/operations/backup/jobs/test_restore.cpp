@@ -107,13 +107,8 @@ Task<Verification> query_restored(const RestoreTest& test, const launcher::Local
   if (!endpoint || !context) co_return not_verified("cannot connect to the restored etcd");
   const auto executor = co_await async::this_executor();
   net::Resolver resolver(executor);
-  const bool logs_in = test.backup.has_authentication;
   etcd::EndpointConnection connection(
-      executor, resolver,
-      {.endpoint = *endpoint,
-       .tls = *std::move(context),
-       .tokens = logs_in ? etcd::make_token_source(test.login) : nullptr},
-      Logger{});
+      executor, resolver, {.endpoint = *endpoint, .tls = *std::move(context)}, Logger{});
   std::optional<Result<RestoredData>> answer;
   auto reading = read_restored(connection.client(), test.backup.revision, deadline);
   co_await async::with_cleanup(async::keep_value(std::move(reading), answer), connection.close());

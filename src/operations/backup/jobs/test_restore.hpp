@@ -19,7 +19,6 @@ struct RestoreTest {
   std::string file{};                    ///< the snapshot
   std::vector<std::string> etcd_dirs{};  ///< searched before PATH
   std::string scratch_directory{};       ///< must exist
-  etcd::Credentials login{};             ///< with the root role, if the backup has authentication
   Result<void> space{};  ///< whether `scratch_directory` has room for the restored member
   std::optional<DatabaseFile> contents{};  ///< of `file`, if the caller has just read it
 };

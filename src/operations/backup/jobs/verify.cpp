@@ -56,13 +56,12 @@ ChangeProof prove_change_log(Archive& archive, const BackupRecord& record,
                        record.encryption ? std::string_view() : file->bytes());
 }
 
-Verification restore_in_test(Job& job, const Subject& subject, const etcd::Credentials& login) {
+Verification restore_in_test(Job& job, const Subject& subject) {
   RestoreTest test{
       .backup = subject.record,
       .file = subject.file,
       .etcd_dirs = job.settings().verify.etcd_dir,
       .scratch_directory = subject.scratch,
-      .login = login,
       .space = job.grant_space(subject.scratch, space_for_restore(subject.record.bytes),
                                subject.record.bytes),
       .contents = subject.contents};
@@ -96,7 +95,7 @@ Result<std::string> decrypt_and_unpack(Job& job, const Subject& subject,
 
 // The backup was restored before it was encrypted. Without a key, that result holds as long as the
 // stored file is unchanged.
-Result<Verification> verify_encrypted(Job& job, Subject subject, const etcd::Credentials& login) {
+Result<Verification> verify_encrypted(Job& job, Subject subject) {
   const auto& record = subject.record;
   if (lacks_key(record)) {
     const auto same = check_encrypted_file(record, subject.file);
@@ -111,7 +110,7 @@ Result<Verification> verify_encrypted(Job& job, Subject subject, const etcd::Cre
   if (file) {
     if (subject.is_decrypted != nullptr) *subject.is_decrypted = true;
     subject.file = *file;
-    return restore_in_test(job, subject, login);
+    return restore_in_test(job, subject);
   }
   // To age, a damaged header looks like a wrong key.
   if (const auto same = check_encrypted_file(record, subject.file); !same)
@@ -126,10 +125,9 @@ Result<Verification> verify_encrypted(Job& job, Subject subject, const etcd::Cre
       Cause::kLocal};
 }
 
-Result<Verification> verify_local_file(Job& job, const Subject& subject,
-                                       const etcd::Credentials& login) {
-  if (subject.record.encryption) return verify_encrypted(job, subject, login);
-  return restore_in_test(job, subject, login);
+Result<Verification> verify_local_file(Job& job, const Subject& subject) {
+  if (subject.record.encryption) return verify_encrypted(job, subject);
+  return restore_in_test(job, subject);
 }
 
 // The usual place may be too full, for example if the backups share a disk with etcd.
@@ -144,7 +142,7 @@ std::string choose_scratch(Job& job, const Subject& subject) {
   return has_room(other) && !os::check_writable(other) ? other : subject.scratch;
 }
 
-Result<Verification> verify_subject(Job& job, Subject subject, const etcd::Credentials& login) {
+Result<Verification> verify_subject(Job& job, Subject subject) {
   using launcher::ScratchDir;
   subject.scratch = choose_scratch(job, subject);
   if (const auto made = make_private_directory(subject.scratch); !made)
@@ -156,7 +154,7 @@ Result<Verification> verify_subject(Job& job, Subject subject, const etcd::Crede
                         ? subject.archive->fetch(subject.record, download->path().string())
                         : Result<std::string>(subject.file);
   if (file) subject.file = *file;
-  ETCDMON_TRY(auto result, file ? verify_local_file(job, subject, login)
+  ETCDMON_TRY(auto result, file ? verify_local_file(job, subject)
                                 : Result<Verification>(judge_storage_error(file.error())));
   // A container that stops also ends the restored etcd.
   if (job.stop() && result.state != Verification::State::kRestored) return job.check().error();
@@ -173,12 +171,11 @@ Result<Verification> verify_subject(Job& job, Subject subject, const etcd::Crede
   return result;
 }
 
-Result<VerifiedBackup> verify_and_record(Job& job, Subject subject,
-                                         const etcd::Credentials& login) {
+Result<VerifiedBackup> verify_and_record(Job& job, Subject subject) {
   VerifiedBackup verified{.record = subject.record, .is_checksum_only = lacks_key(subject.record)};
   bool is_decrypted = false;
   subject.is_decrypted = &is_decrypted;
-  ETCDMON_TRY(verified.result, verify_subject(job, subject, login));
+  ETCDMON_TRY(verified.result, verify_subject(job, subject));
   auto& record = verified.record;
   if (is_decrypted) record.encryption->decrypted_at = verified.result.at;
   if (keeps_earlier_result(record, verified.result)) {
@@ -196,42 +193,36 @@ Result<VerifiedBackup> verify_and_record(Job& job, Subject subject,
 
 }  // namespace
 
-Result<VerifiedBackup> verify_stored(Archive& archive, const std::string& name,
-                                     const etcd::Credentials& login) {
+Result<VerifiedBackup> verify_stored(Archive& archive, const std::string& name) {
   ETCDMON_TRY(const auto backups, archive.list_own_backups(name));
   ETCDMON_TRY(auto record, choose_for_verification(backups, name, archive.location()));
   return verify_and_record(
       archive.job(),
-      {.record = std::move(record), .archive = &archive, .scratch = archive.work_directory()},
-      login);
+      {.record = std::move(record), .archive = &archive, .scratch = archive.work_directory()});
 }
 
-Result<VerifiedBackup> verify_file(Job& job, const std::string& path,
-                                   const etcd::Credentials& login) {
+Result<VerifiedBackup> verify_file(Job& job, const std::string& path) {
   const auto scratch = std::filesystem::temp_directory_path().string();
   if (const auto plain = require_decrypted(path); !plain) {
     auto record = read_record_beside(path);
     if (!record || !record->encryption || lacks_key(*record)) return plain.error();
-    return verify_and_record(job, {.record = *std::move(record), .file = path, .scratch = scratch},
-                             login);
+    return verify_and_record(job, {.record = *std::move(record), .file = path, .scratch = scratch});
   }
   ETCDMON_TRY(auto found, read_database_file(path, Accept::kAnyDatabase,
                                              {job.unpack_directory(), &job.stop()}));
   auto record = read_record_beside(path).value_or(found.record);
   record.encryption.reset();  // this file is the decrypted snapshot
   const auto unpacked = std::exchange(found.unpacked, nullptr);
-  auto verified = verify_and_record(job,
-                                    {.record = std::move(record),
-                                     .file = unpacked ? *unpacked : path,
-                                     .scratch = scratch,
-                                     .contents = found},
-                                    login);
+  auto verified = verify_and_record(job, {.record = std::move(record),
+                                          .file = unpacked ? *unpacked : path,
+                                          .scratch = scratch,
+                                          .contents = found});
   if (verified) verified->has_checksum = found.has_checksum;
   return verified;
 }
 
 Result<Verification> verify_received(Archive& archive, const BackupRecord& record,
-                                     const std::string& file, const etcd::Credentials& login) {
+                                     const std::string& file) {
   // The record was made from this file, unless the file was compressed and decompressed since.
   std::optional<DatabaseFile> contents;
   if (!record.compression) contents = DatabaseFile{.record = record};
@@ -240,8 +231,7 @@ Result<Verification> verify_received(Archive& archive, const BackupRecord& recor
                          .archive = &archive,
                          .file = file,
                          .scratch = std::filesystem::path(file).parent_path().string(),
-                         .contents = std::move(contents)},
-                        login);
+                         .contents = std::move(contents)});
 }
 
 }  // namespace etcdmon::backup

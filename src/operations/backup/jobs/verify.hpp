@@ -17,17 +17,15 @@ struct VerifiedBackup {
   bool is_checksum_only = false;
 };
 
-// `login`: see RestoreTest. An encrypted backup is decrypted with age_key_file(), if that is set.
+// An encrypted backup is decrypted with age_key_file(), if that is set.
 // Errors: also kCancelled; kPermissionDenied: that key cannot decrypt the backup.
 
 /// `name` empty: the newest. Errors: kNotFound; those of the archive.
-Result<VerifiedBackup> verify_stored(Archive& archive, const std::string& name,
-                                     const etcd::Credentials& login);
+Result<VerifiedBackup> verify_stored(Archive& archive, const std::string& name);
 /// A snapshot or a member's database anywhere. Errors: those of read_database_file().
-Result<VerifiedBackup> verify_file(Job& job, const std::string& path,
-                                   const etcd::Credentials& login);
+Result<VerifiedBackup> verify_file(Job& job, const std::string& path);
 /// A snapshot that is not stored yet. By default, it is restored beside the file.
 Result<Verification> verify_received(Archive& archive, const BackupRecord& record,
-                                     const std::string& file, const etcd::Credentials& login);
+                                     const std::string& file);
 
 }  // namespace etcdmon::backup

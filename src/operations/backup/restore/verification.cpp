@@ -85,7 +85,7 @@ Verification judge_read_error(const Error& error) {
   if (!etcd::is_not_authorised(error))
     return not_verified("the restored etcd is not responding: " + error.message);
   return not_verified(
-      "authentication is enabled in the backup, and this cluster's user lacks the root role: " +
+      "authentication is enabled in the backup, and its user root lacks the root role: " +
       error.message);
 }
 

@@ -93,7 +93,7 @@ Result<RecentBackup> check_storage(const BackupRequest& request, backup::Job& jo
   page.watched = find_watched(request, job, cluster);
   const auto& newest = page.watched->newest;
   if (!newest.last || SystemClock{}.now().wall - *newest.last > request.max_age) return judge({});
-  ETCDMON_TRY(const auto tested, backup::verify_file(job, newest.source, root_login(cluster)));
+  ETCDMON_TRY(const auto tested, backup::verify_file(job, newest.source));
   return judge(tested.result);
 }
 

@@ -17,9 +17,8 @@ constexpr std::chrono::minutes kEncryptionBatch{1};
 Result<Exit> encrypt_one(backup::Job& job, const app::ClusterSettings& cluster,
                          nlohmann::json& all) {
   ETCDMON_TRY(auto archive, backup::Archive::open(job));
-  ETCDMON_TRY(const auto left,
-              backup::encrypt_earlier_files(archive, root_login(cluster),
-                                            std::chrono::steady_clock::now() + kEncryptionBatch));
+  ETCDMON_TRY(const auto left, backup::encrypt_earlier_files(
+                                   archive, std::chrono::steady_clock::now() + kEncryptionBatch));
   all.push_back(nlohmann::json::parse(to_json_text(left)));
   all.back()["cluster"] = cluster.name;
   return Exit::kOk;

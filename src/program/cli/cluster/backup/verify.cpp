@@ -164,16 +164,15 @@ Result<Exit> list_one(const BackupRequest& request, backup::Job& job, const app:
   return Exit::kOk;
 }
 
-Result<backup::VerifiedBackup> verify_named(backup::Job& job, const std::string& name,
-                                            const etcd::Credentials& login) {
-  if (os::has_directory(name)) return backup::verify_file(job, name, login);
+Result<backup::VerifiedBackup> verify_named(backup::Job& job, const std::string& name) {
+  if (os::has_directory(name)) return backup::verify_file(job, name);
   ETCDMON_TRY(auto archive, backup::Archive::open(job));
-  return backup::verify_stored(archive, name, login);
+  return backup::verify_stored(archive, name);
 }
 
 Result<Exit> verify_one(const BackupRequest& request, backup::Job& job,
                         const app::ClusterSettings& cluster, json& all) {
-  ETCDMON_TRY(const auto verified, verify_named(job, request.backup, root_login(cluster)));
+  ETCDMON_TRY(const auto verified, verify_named(job, request.backup));
   if (!verified.has_checksum) fmt::print(stderr, "{}\n", backup::kAboutMemberDatabase);
   all.push_back(json::parse(to_json_text(verified.record)));
   all.back()["checksum_only"] = verified.is_checksum_only;
