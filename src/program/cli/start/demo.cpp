@@ -106,21 +106,20 @@ etcd::ClusterConnectionOptions demo_connection(const std::vector<std::string>& u
   return options;
 }
 
-// A short benchmark at the start, and an informational rule that notices its load, so that the
-// pages Benchmark and Incidents have true entries while the cluster stays healthy.
+// A short benchmark at the start gives its page a true entry. It is so light that the demo stays
+// quiet: only `demo storm` reaches the limit of the example rule.
 void add_demo_benchmark(app::Settings& settings) {
   auto& benchmark = settings.benchmark;
   if (benchmark.interval != std::chrono::milliseconds(0)) return;
   benchmark.interval = std::chrono::hours(24);
   benchmark.duration = std::chrono::seconds(30);
-  benchmark.rate = 100;
+  benchmark.rate = 20;
   alert::RuleSettings rule;
   rule.alert = "WriteRateHigh";
-  rule.expr = "max(rate(etcd_mvcc_put_total[10s])) > 15";
+  rule.expr = "max(rate(etcd_mvcc_put_total[10s])) > 50";
   rule.labels = {{"severity", "info"}};
-  rule.annotations = {
-      {"summary", "The cluster receives more than 15 writes per second"},
-      {"description", "An example of a custom rule. The demo's benchmark triggers it."}};
+  rule.annotations = {{"summary", "The cluster receives more than 50 writes per second"},
+                      {"description", "An example of a custom rule. `demo storm` triggers it."}};
   settings.alerts.rules.push_back(std::move(rule));
 }
 
