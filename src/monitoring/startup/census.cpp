@@ -87,6 +87,8 @@ bool stands_for(const Site& site, const model::MemberEntry& entry) {
   const Subject subject(site, distribution::unknown());
   if (site.is_only_address) return false;
   if (site.peer_url == url) return true;
+  // All loopback addresses lead to one host, but each can have a member of its own.
+  if (host_in(site.peer_url).starts_with("127.") && host_in(url).starts_with("127.")) return false;
   if (!site.peer_url.empty() && port_in(site.peer_url) != port_in(url)) return false;
   const auto host = host_in(url);
   const auto own = subject.setting("initial-advertise-peer-urls");
