@@ -267,6 +267,46 @@ def added_with_another_url(stage):
     stage.expect("added-with-other-url", ["m3"])
 
 
+def damage_third(stage):
+    third = stage.serve()[2]
+    third.stop()
+    overwrite(third, "member/wal/*.wal", 300, b"5" * 40)
+    third.start()
+    third.wait_until_down()
+    stage.wait_for_cause("wal-damaged", ["m3"])
+
+
+@case
+def fix_is_interrupted_at_each_step(stage):
+    stage.has_recording = False
+    damage_third(stage)
+    assert "pass --yes" in stage.fix(flags="") and not list(stage.members[2].host.file(DATA).glob("member.old-*"))
+    # Each run is killed as soon as it has begun a step that no earlier run has reached.
+    begun = set()
+    for _ in range(10):
+        with stage.start_fix() as fix:
+            for line in fix.stdout:
+                print(line, end="", flush=True)
+                if line.startswith("[") and (step := line.partition("] ")[2]) not in begun:
+                    begun.add(step)
+                    fix.kill()
+        if fix.returncode == 0:
+            break
+    assert len(begun) >= 5 and fix.returncode == 0, begun
+    stage.expect_all_keys()
+
+
+@case
+def two_fixes_at_the_same_time(stage):
+    stage.has_recording = False
+    damage_third(stage)
+    for fix in [stage.start_fix(), stage.start_fix()]:
+        print(fix.communicate()[0], flush=True)
+    print(output := stage.fix(), flush=True)
+    assert output.endswith("exit 0\n")
+    stage.expect_all_keys()
+
+
 @case
 def removed(stage):
     """Also with TLS and a login."""

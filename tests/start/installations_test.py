@@ -126,8 +126,8 @@ class Compose(Installation):
         self.write_file()
 
     def write_file(self):
-        self.machine.write("compose.yaml", json.dumps({"name": self.project, "services": self.services, "volumes": self.volumes,
-                                                       "networks": {"default": {"ipam": {"config": [{"subnet": "192.0.2.0/24"}]}}}}))
+        self.machine.write("compose.yaml", yaml.safe_dump({"name": self.project, "services": self.services, "volumes": self.volumes,
+                                                           "networks": {"default": {"ipam": {"config": [{"subnet": "192.0.2.0/24"}]}}}}))
 
     def start(self, count, has_volumes=True):
         self.machine = self.enterContext(BootedHost("docker_host.sh", "docker", "3.5", PROGRAM))
@@ -151,6 +151,7 @@ class Compose(Installation):
         self.start(3)
         self.type("docker compose stop etcd3; rm -r /var/lib/docker/volumes/prod_etcd3/_data/member; docker compose start etcd3")
         self.expect("data-lost")
+        self.services = yaml.safe_load(self.type("cat compose.yaml"))["services"]
         self.services["etcd1"]["command"].append("--no-such-flag")
         self.write_file()
         self.type("docker compose up --detach etcd1")

@@ -50,7 +50,20 @@ class Operator:
                 return findings
             time.sleep(1)
 
+    def fix(self, flags="--yes"):
+        return self.type(f"etcd-monitor check --hosts --fix {self.flags} {flags} 2>&1 && echo exit 0 || echo exit $?")
+
     def follow(self, findings, sentences=None):
+        """Runs `--fix`, unless ETCDMON_FIX_BY_HAND is set. What that leaves to a person is done step by step."""
+        if not os.environ.get("ETCDMON_FIX_BY_HAND"):
+            print(output := self.fix(), flush=True)
+            if "Nothing was changed." not in output:
+                assert not sentences and output.endswith("exit 0\n"), "--fix did not end the problem"
+                return
+            assert "needs a person" in output or "a loss of data" in output, "--fix has refused steps that need no person"
+        self.follow_by_hand(findings, sentences)
+
+    def follow_by_hand(self, findings, sentences=None):
         """`sentences` has a function for each step without a command, by a pattern of its text. The function gets the step and the groups."""
         unused = set(sentences or ())
         for step in (step for finding in findings for step in finding["steps"]):

@@ -121,13 +121,17 @@ class Stage(Operator):
     def flags(self):
         return " ".join([f"--endpoints={','.join(member.url(2379) for member in self.only_known or self.members)}", *self.tls_flags, self.login])
 
+    @property
+    def environment(self):
+        return os.environ | {"PATH": f"{self.folder}/bin:{os.environ['PATH']}"}
+
     def member_at(self, host):
         return next(member for member in self.members if host in (member.name, member.host.address))
 
     def type(self, command, host=None):
         if host:
             return self.member_at(host).host.run(command)
-        done = subprocess.run(["bash", "-ec", command], cwd=self.folder, env=os.environ | {"PATH": f"{self.folder}/bin:{os.environ['PATH']}"},
+        done = subprocess.run(["bash", "-ec", command], cwd=self.folder, env=self.environment,
                               stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=180)
         assert done.returncode == 0, f"`{command}` exited with {done.returncode}:\n{done.stdout}{done.stderr}"
         return done.stdout
@@ -141,9 +145,16 @@ class Stage(Operator):
         assert step["file"] == SETTINGS, step
         host.write(SETTINGS, change_variables(host.file(SETTINGS).read_text(), step["settings"]))
 
+    def start_fix(self):
+        return subprocess.Popen(f"exec etcd-monitor check --hosts --fix --yes {self.flags}", shell=True, cwd=self.folder, env=self.environment,
+                                stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+
     def expect(self, cause, members, sentences=None):
-        """Follows the fix, and compares the cluster. Only voters of one cluster all see the last write."""
         self.follow(self.wait_for_cause(cause, members), sentences)
+        self.expect_all_keys()
+
+    def expect_all_keys(self):
+        """Only voters of one cluster all see the last write."""
         self.members[0].put({"/after": "the-fix"})
         for member in self.members:
             require(lambda member=member: member.keys() == self.keys, 60, f"all keys on {member.name}")

@@ -110,16 +110,6 @@ StartFinding combine(const Findings& group) {
   return all;
 }
 
-std::string describe_undo(const std::vector<FixStep>& steps) {
-  std::vector<std::string> sentences;
-  for (const auto& step : steps)
-    if (!step.undo.empty()) add_unique(sentences, step.undo);
-  const auto acts = [](const FixStep& step) { return step.action != Action::kNone; };
-  if (sentences.empty() && std::ranges::any_of(steps, acts))
-    return "A start or restart cannot be undone, but you can stop etcd again.";
-  return fmt::to_string(fmt::join(sentences, " "));
-}
-
 // Members with the same cause and the same kind of fix get one finding. Only the first fix may
 // change the member list, since each was made for the list as it is now. Sets `Fix::undo`.
 Findings combine_findings(Findings findings) {
@@ -219,7 +209,7 @@ StartFinding unexplained(const Situation& situation, const Subject& subject) {
   if (!client.error.empty()) finding.evidence.push_back({client.error});
   const bool is_unread = subject.report().starts.empty();
   finding.fix = {
-      !is_readable(subject.run_by())
+      !is_inspected(subject.run_by())
           ? "Its log was not read. Do not move any data before you know the cause."
       : is_unread ? "Its log was not read. Run this check on its host, or make that host readable."
       : subject.progress() == Progress::kWaiting
@@ -327,6 +317,16 @@ std::string_view name_of(Progress progress) {
   constexpr std::array<std::string_view, 6> kNames{"unknown", "down",    "starting",
                                                    "waiting", "unknown", "serving"};
   return kNames.at(static_cast<std::size_t>(progress));
+}
+
+std::string describe_undo(const std::vector<FixStep>& steps) {
+  std::vector<std::string> sentences;
+  for (const auto& step : steps)
+    if (!step.undo.empty()) add_unique(sentences, step.undo);
+  const auto acts = [](const FixStep& step) { return step.action != Action::kNone; };
+  if (sentences.empty() && std::ranges::any_of(steps, acts))
+    return "A start or restart cannot be undone, but you can stop etcd again.";
+  return fmt::to_string(fmt::join(sentences, " "));
 }
 
 StartFinding finding_for(const Subject& subject, std::string_view cause, std::string headline,

@@ -9,6 +9,9 @@
 #include <utility>
 #include <vector>
 
+#include "distribution/settings_text.hpp"
+#include "model/command.hpp"
+
 namespace etcdmon::startup {
 
 struct Site;
@@ -21,11 +24,14 @@ struct Evidence {
   bool operator==(const Evidence&) const = default;
 };
 
+enum class SettingForm : std::uint8_t { kFlag, kVariable, kYaml };
+
 struct SettingChange {
   std::string name;   ///< of the flag, without dashes
   std::string now;    ///< empty: not set, or unknown
   std::string value;  ///< empty: remove the setting
   std::string line;   ///< in the form of the file: "ETCD_NAME=m3"
+  SettingForm form = SettingForm::kFlag;
 
   bool operator==(const SettingChange&) const = default;
 };
@@ -43,6 +49,14 @@ enum class Action : std::uint8_t {
   kCreateCluster,
 };
 
+/// Finds a member again in later facts, although a fix may change its ID and its URLs.
+struct MemberPlace {
+  std::string host{};
+  std::string name{};
+
+  bool operator==(const MemberPlace&) const = default;
+};
+
 /// A sentence, and the command or the settings that carry it out. A step with neither is for the
 /// user to do, since it depends on tools that we do not know.
 struct FixStep {
@@ -54,6 +68,11 @@ struct FixStep {
   Action action = Action::kNone;
   const Site* site = nullptr;  ///< which the action concerns; valid as long as the facts are
   std::string undo{};          ///< a sentence: how to undo the step, or that it cannot be undone
+  MemberPlace about{};         ///< empty: no single member
+  /// It needs no judgement, and its command or its settings are all of it: `--fix` may run it.
+  bool is_automatic = false;
+  std::optional<model::Command> own{};         ///< `command` as a value, if it is `member`
+  distribution::SettingsText settings_text{};  ///< which has `settings`
 
   bool operator==(const FixStep&) const = default;
 };
@@ -84,6 +103,9 @@ struct Fix {
   std::string outcome{};  ///< what the user should see afterwards; empty: unknown
   std::string undo{};     ///< from its steps; empty: it changes nothing
 };
+
+/// Sentences on how to undo these steps; empty: they change nothing.
+std::string describe_undo(const std::vector<FixStep>& steps);
 
 inline constexpr std::string_view kUnknownCause = "unknown";
 

@@ -16,7 +16,7 @@ json known_text(const std::string& text) {
 
 json step_json(const FixStep& step) {
   json settings = json::array();
-  for (const auto& [name, now, value, line] : step.settings)
+  for (const auto& [name, now, value, line, form] : step.settings)
     settings.push_back({{"name", name},
                         {"now", known_text(now)},
                         {"value", known_text(value)},

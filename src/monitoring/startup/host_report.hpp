@@ -11,6 +11,7 @@
 #include "distribution/distribution.hpp"
 #include "etcdlog/start/start_log.hpp"
 #include "model/member.hpp"
+#include "startup/diagnosis.hpp"
 
 namespace etcdmon::startup {
 
@@ -97,7 +98,7 @@ using etcdlog::split_urls;
 
 /// Where a setting is written, and in which form.
 struct SettingPlace {
-  enum class Form : std::uint8_t { kFlag, kVariable, kYaml };
+  using Form = SettingForm;
   Form form = Form::kFlag;
   std::string file{};  ///< empty: unknown, or a container's
 };

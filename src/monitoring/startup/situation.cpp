@@ -384,14 +384,29 @@ std::vector<EarlierState> Situation::past_of(const Subject& subject) const {
   return past;
 }
 
-std::string Situation::own_command(model::Command command, const Subject* quorum) const {
+const Subject* Situation::at(const MemberPlace& place) const {
+  Subjects found;
+  for (const auto& each : subjects_) {
+    if (each.site().host != place.host) continue;
+    if (each.name() == place.name) return &each;
+    found.push_back(&each);
+  }
+  // A fix may have changed its name.
+  return found.size() == 1 ? found.front() : nullptr;
+}
+
+model::Command Situation::addressed(model::Command command, const Subject* quorum) const {
   for (const auto& subject : subjects_) {
     const auto& client = subject.site().client;
     if (quorum != nullptr && client.has_quorum && subject.cluster() == quorum->cluster() &&
         client.members.size() == quorum->site().client.members.size())
       command.endpoints.push_back(client.url);
   }
-  return facts_->commands.run(command);
+  return command;
+}
+
+std::string Situation::own_command(model::Command command, const Subject* quorum) const {
+  return facts_->commands.run(addressed(std::move(command), quorum));
 }
 
 }  // namespace etcdmon::startup

@@ -36,6 +36,8 @@ class Situation {
 
   /// nullptr: none of the sites is known to have this peer URL.
   const Subject* at_peer_url(std::string_view url) const;
+  /// nullptr: no subject is there, or it is unclear which one.
+  const Subject* at(const MemberPlace& place) const;
   /// Another site that has just answered with a quorum, for the cluster that `subject` belongs to
   /// or is meant to join. nullptr: there is none, so its data may be the only copy.
   const Subject* quorum_for(const Subject& subject) const;
@@ -72,8 +74,10 @@ class Situation {
   /// What the newest backup and the monitor know of the cluster in which `subject` serves.
   std::vector<EarlierState> past_of(const Subject& subject) const;
 
-  /// Prints the command for the members that answer together with `quorum`; for nullptr, with its
-  /// own endpoints, or else the user's.
+  /// The command for the members that answer together with `quorum`; for nullptr, with its own
+  /// endpoints, or else the user's.
+  model::Command addressed(model::Command command, const Subject* quorum) const;
+  /// Prints that.
   std::string own_command(model::Command command, const Subject* quorum = nullptr) const;
 
  private:

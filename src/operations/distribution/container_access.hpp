@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "distribution/distribution.hpp"
+#include "distribution/settings_text.hpp"
 
 namespace etcdmon::distribution {
 
@@ -35,6 +36,7 @@ struct ContainerAccess {
   std::string (*show_volumes)(const Member& member);
   /// Where users edit its settings: "the StatefulSet etcd".
   std::string (*settings_place)(const Member& member);
+  SettingsText (*settings_text)(const Member& member);
   /// Replaces the container with one that has the settings as they are now.
   std::string (*recreate)(const Member& member);
   /// Keeps a change of the settings from restarting the other members. Null: it does not.

@@ -156,6 +156,15 @@ const ContainerAccess& docker_access() {
           [](const Member& member) {
             return fmt::format("the service {} in the Compose file", member.host);
           },
+      .settings_text =
+          [](const Member& member) {
+            // For several files, this is a list, which cannot be read.
+            constexpr std::string_view kFiles =
+                R"({{index .Config.Labels "com.docker.compose.project.config_files"}})";
+            return settings_file(fmt::format(R"sh("$(docker inspect --format '{}' {})")sh", kFiles,
+                                             container_of(member)),
+                                 {"services", member.host});
+          },
       .recreate =
           [](const Member& member) { return compose("up -d --no-deps --force-recreate", member); },
       .with_volumes =

@@ -15,6 +15,11 @@ void append_with_files(std::string& line, const Installation& etcd, const std::s
 
 }  // namespace
 
+bool is_inspected(const Distribution& run_by) {
+  return run_by.name.empty() || run_by.name == "systemd" || run_by.name == "kubeadm" ||
+         run_by.name == "demo" || run_by.containers != nullptr;
+}
+
 bool Installation::is_service() const {
   return run_by->name.empty() || run_by == &detail::systemd();
 }

@@ -9,6 +9,9 @@
 
 namespace etcdmon::distribution {
 
+/// Whether there is a script that reads the settings and the log of its members.
+bool is_inspected(const Distribution& run_by);
+
 /// One etcd as it is installed. Functions return a line for a shell, which does not wait for a
 /// quorum, or an empty string if the distribution has no such command.
 struct Installation {

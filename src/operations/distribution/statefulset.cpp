@@ -180,6 +180,18 @@ std::string print_pod_variables(const Member& member) {
   return fmt::format("{} -o 'go-template={}'", kubectl("get pod", member), kTemplate);
 }
 
+// The manifest has the version that was read, so Kubernetes refuses it after another change.
+SettingsText manifest_of(const Member& member) {
+  const auto pod = pod_of(member);
+  return {
+      .read = fmt::format("{} get statefulset {} -o yaml", pod.kubectl, shell_word(set_of(member))),
+      .write = fmt::format(R"sh(text=$(head -c "$size"; echo .) && text=${{text%.}} && )sh"
+                           R"sh([ "$(printf %s "$text" | wc -c)" -eq "$size" ] && )sh"
+                           R"sh(printf %s "$text" | {} replace -f -)sh",
+                           pod.kubectl),
+      .section = {"spec", "template", "spec", "containers"}};
+}
+
 std::string run_in_copy(const Member& member, std::string_view command) {
   const Container container{member};
   return fmt::format("{{ {}; }} >&2 && {} -- {} && {} >&2",
@@ -201,6 +213,7 @@ const ContainerAccess& statefulset_access() {
           },
       .show_volumes = [](const Member& member) { return kubectl("describe pod", member); },
       .settings_place = [](const Member& member) { return "the StatefulSet " + set_of(member); },
+      .settings_text = &manifest_of,
       .recreate = [](const Member& member) { return kubectl("delete pod", member); },
       .hold_others =
           [](const Member& member) {

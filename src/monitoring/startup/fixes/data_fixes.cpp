@@ -22,6 +22,18 @@ bool has_started(const model::MemberEntry* entry) {
   return entry != nullptr && !entry->client_urls.empty();
 }
 
+model::Argument peer_urls_of(const Subject& subject) {
+  return model::flag("peer-urls", subject.peer_url());
+}
+
+FixStep change_members(const Situation& situation, const Subject& subject, std::string text,
+                       const model::Command& command) {
+  return declare(
+      Action::kChangeMembers, subject,
+      automatic(
+          {.text = std::move(text), .command = situation.own_command(command), .own = command}));
+}
+
 /// The steps by which members join a cluster. It follows the member list through them.
 class JoinPlan {
  public:
@@ -77,14 +89,7 @@ class JoinPlan {
               "Remove the new member with `etcd-monitor member remove`.");
     add_empty_start(steps_, subject);
     if ((is_expected && !entry->learner) || adds_itself) return;
-    // It has to reach the new member, and only the user's endpoints have a container's published
-    // port.
-    const auto* const reached = subject.run_by().name == "docker" ? nullptr : &keeper_;
-    steps_.push_back(declare(
-        Action::kChangeMembers, subject,
-        {.text = fmt::format("Wait until {} has caught up, and make it a voter.", subject.name()),
-         .command = situation_.own_command(
-             {model::Verb::kMemberAdd, {subject.name(), peer_urls_of(subject)}}, reached)}));
+    steps_.push_back(promote_learner(situation_, subject, keeper_));
   }
 
   // A pod restarts at any moment. With the new settings and no entry in the member list, it fails
@@ -107,16 +112,11 @@ class JoinPlan {
     if (!subject.has_data().is_no() || steps_.size() > before) add_set_aside(steps_, subject);
   }
 
-  static model::Argument peer_urls_of(const Subject& subject) {
-    return model::flag("peer-urls", subject.peer_url());
-  }
-
   void add_own(const Subject& subject, std::string text, const model::Command& command,
                std::string undo) {
-    steps_.push_back(declare(Action::kChangeMembers, subject,
-                             {.text = std::move(text),
-                              .command = situation_.own_command(command, &keeper_),
-                              .undo = std::move(undo)}));
+    steps_.push_back(change_members(situation_, subject, std::move(text),
+                                    situation_.addressed(command, &keeper_)));
+    steps_.back().undo = std::move(undo);
   }
 
   const Situation& situation_;
@@ -440,6 +440,17 @@ std::optional<FixStep> mention_of_lost_hosts(const Situation& situation) {
                           condition, names_of(left), copy,
                           restore_command(situation, *left.front(),
                                           copy.empty() ? "--at=latest" : "FILE", members))};
+}
+
+FixStep promote_learner(const Situation& situation, const Subject& subject, const Subject& keeper) {
+  // It has to reach the new member, and only the user's endpoints have a container's published
+  // port.
+  const auto* const reached = subject.run_by().name == "docker" ? nullptr : &keeper;
+  return change_members(
+      situation, subject,
+      fmt::format("Wait until {} has caught up, and make it a voter.", subject.name()),
+      situation.addressed({model::Verb::kMemberAdd, {subject.name(), peer_urls_of(subject)}},
+                          reached));
 }
 
 FixStep update_peer_url(const Situation& situation, const Subject& subject, MemberId id,

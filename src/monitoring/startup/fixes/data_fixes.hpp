@@ -52,6 +52,7 @@ std::string mention_of_backup(const Situation& situation, const Subject& subject
 /// if they cannot have one. nullopt: neither is known.
 std::optional<FixStep> mention_of_lost_hosts(const Situation& situation);
 
+FixStep promote_learner(const Situation& situation, const Subject& subject, const Subject& keeper);
 FixStep update_peer_url(const Situation& situation, const Subject& subject, MemberId id,
                         const std::string& url);
 

@@ -56,7 +56,7 @@ FixStep ask_members(const Situation& situation) {
     return each->site().client.port != PortState::kRejects;
   });
   if (!rejecting.empty()) return ask_with_credentials(situation, rejecting);
-  if (!unasked.empty() && !is_readable(unasked.front()->run_by()))
+  if (!unasked.empty() && !is_inspected(unasked.front()->run_by()))
     return read_log(situation, *unasked.front());
   if (!unasked.empty()) {
     return {.text = fmt::format("Run this check on the host of {}, or with --endpoints that reach "
@@ -83,7 +83,7 @@ FixStep read_log(const Situation& situation, const Subject& subject) {
   constexpr int kLines = 2000;
   const auto& run_by = subject.run_by();
   const auto log = subject.installation().log(kLines);
-  if (is_readable(run_by) || log.empty()) {
+  if (is_inspected(run_by) || log.empty()) {
     return step_for(subject,
                     fmt::format("Read the log of {}, or pass it to `etcd-monitor explain-log`.",
                                 subject.name()),

@@ -175,29 +175,51 @@ FixStep inquire(const Situation& situation, const Subject& subject, Inquiry inqu
   return ask_members(situation);
 }
 
+struct UnmetNeed {
+  const Need* need;
+  Fact fact;
+
+  std::string_view sentence() const { return fact.is_no() ? need->if_false : need->if_unknown; }
+};
+
+std::optional<UnmetNeed> find_unmet(const Situation& situation, const Subject& subject,
+                                    Action action) {
+  for (const auto& need : kNeeds) {
+    if (need.action != action) continue;
+    if (const auto fact = need.holds(situation, subject); !fact.is_yes())
+      return UnmetNeed{&need, fact};
+  }
+  return std::nullopt;
+}
+
 // nullopt: all needs of the fix hold.
 std::optional<Fix> withhold(const Situation& situation, const Fix& fix) {
   for (const auto& step : fix.steps) {
     const auto* const subject = subject_of(situation, step);
-    for (const auto& need : kNeeds) {
-      if (need.action != step.action || subject == nullptr) continue;
-      const auto fact = need.holds(situation, *subject);
-      if (fact.is_yes()) continue;
-      const auto unmet = fact.is_no() ? need.if_false : need.if_unknown;
-      Fix instead{{unmet, fmt::format(fmt::runtime(unmet), subject->name())},
-                  {inquire(situation, *subject, need.inquiry)}};
-      const bool is_indirect =
-          fact.is_no() && fact.source() != Source::kAnswer && need.inquiry != Inquiry::kMembers;
-      instead.summary +=
-          is_indirect ? fmt::format(", according to {}.", describe(fact.source())) : ".";
-      if (!fix.mention.empty()) instead.steps.push_back({.text = fix.mention});
-      return instead;
-    }
+    const auto unmet =
+        subject == nullptr ? std::nullopt : find_unmet(situation, *subject, step.action);
+    if (!unmet) continue;
+    const auto& [need, fact] = *unmet;
+    Fix instead{{unmet->sentence(), fmt::format(fmt::runtime(unmet->sentence()), subject->name())},
+                {inquire(situation, *subject, need->inquiry)}};
+    const bool is_indirect =
+        fact.is_no() && fact.source() != Source::kAnswer && need->inquiry != Inquiry::kMembers;
+    instead.summary +=
+        is_indirect ? fmt::format(", according to {}.", describe(fact.source())) : ".";
+    if (!fix.mention.empty()) instead.steps.push_back({.text = fix.mention});
+    return instead;
   }
   return std::nullopt;
 }
 
 }  // namespace
+
+std::optional<std::string> find_unmet_need(const Situation& situation, const Subject& subject,
+                                           Action action) {
+  const auto unmet = find_unmet(situation, subject, action);
+  if (!unmet) return std::nullopt;
+  return fmt::format(fmt::runtime(unmet->sentence()), subject.name()) + ".";
+}
 
 Fix choose_fix(const Situation& situation, std::vector<Fix> candidates) {
   Fix chosen;

@@ -55,6 +55,19 @@ std::string describe_place(const Subject& subject, const std::optional<SettingPl
              : "its settings";
 }
 
+distribution::SettingsText find_settings_text(const Subject& subject, const std::string& file) {
+  if (const auto* const access = distribution::container_access(subject.run_by())) {
+    // A file in a container is out of reach.
+    if (subject.start().reads_config_file) return {};
+    return access->settings_text(subject.installation().member);
+  }
+  if (file.empty() || !subject.run_by().has_shell) return {};
+  // The annotations of a manifest repeat some of its URLs.
+  if (subject.run_by().is_started_by_kubelet && !subject.start().reads_config_file)
+    return distribution::settings_file(shell_word(file), {"spec", "containers"});
+  return distribution::settings_file(shell_word(file));
+}
+
 // etcd refuses to start with both.
 NewSettings without_discovery(const Subject& subject, NewSettings settings) {
   if (!subject.next_setting("discovery-srv").empty() &&
@@ -65,25 +78,21 @@ NewSettings without_discovery(const Subject& subject, NewSettings settings) {
 
 void add_start(Steps& steps, const Subject& subject, Action action) {
   for (const auto& copy : subject.report().manifest_copies) {
-    auto move = step_for(subject,
-                         fmt::format("Move {} out of its folder: the kubelet may run this copy "
-                                     "instead of etcd.yaml.",
-                                     copy),
-                         fmt::format("mv --backup=numbered {} /etc/kubernetes/", shell_word(copy)));
+    auto move = automatic(
+        step_for(subject,
+                 fmt::format("Move {} out of its folder: the kubelet may run this copy "
+                             "instead of etcd.yaml.",
+                             copy),
+                 fmt::format("mv --backup=numbered {} /etc/kubernetes/", shell_word(copy))));
     move.undo = "The copy of the manifest is kept in /etc/kubernetes.";
     if (std::ranges::count(steps, move) == 0) steps.push_back(std::move(move));
   }
   steps.push_back(declare(action, subject,
-                          step_for(subject, fmt::format("Start {}.", subject.name()),
-                                   subject.installation().restart_with_new_settings())));
+                          automatic(step_for(subject, fmt::format("Start {}.", subject.name()),
+                                             subject.installation().restart_with_new_settings()))));
 }
 
 }  // namespace
-
-bool is_readable(const distribution::Distribution& run_by) {
-  return run_by.name.empty() || run_by.name == "systemd" || run_by.name == "kubeadm" ||
-         run_by.name == "demo" || run_by.containers != nullptr;
-}
 
 bool is_container(const Subject& subject) {
   return distribution::container_access(subject.run_by()) != nullptr;
@@ -96,17 +105,24 @@ bool can_be_stopped(const Subject& subject) {
 FixStep step_for(const Subject& subject, std::string text, std::string command) {
   return {.text = std::move(text),
           .host = subject.run_by().has_shell ? subject.site().host : std::string(),
-          .command = std::move(command)};
+          .command = std::move(command),
+          .about = {subject.site().host, subject.name()}};
 }
 
 FixStep declare(Action action, const Subject& subject, FixStep step) {
   step.action = action;
   step.site = &subject.site();
+  step.about = {subject.site().host, subject.name()};
   return step;
 }
 
 FixStep by_hand(FixStep step) {
   if (step.undo.empty()) step.undo = "Keep a copy of what you edit or replace, and put that back.";
+  return step;
+}
+
+FixStep automatic(FixStep step) {
+  step.is_automatic = !step.command.empty();
   return step;
 }
 
@@ -145,8 +161,9 @@ void add_copy(Steps& steps, const Situation& situation, const Subject& subject) 
   else if (subject.run_by().has_shell)
     read = as_root_on_host(situation, subject, read);
   // The copy has all secrets of the cluster.
-  steps.push_back({.text = fmt::format("Copy the database of {} to this machine.", subject.name()),
-                   .command = fmt::format("(umask 077; set -C; {{ {}; }} >{})", read, copy)});
+  steps.push_back(
+      automatic({.text = fmt::format("Copy the database of {} to this machine.", subject.name()),
+                 .command = fmt::format("(umask 077; set -C; {{ {}; }} >{})", read, copy)}));
 }
 
 std::string as_root_on_host(const Situation& situation, const Subject& subject,
@@ -176,17 +193,19 @@ void add_settings(Steps& steps, const Subject& subject, const NewSettings& setti
     auto step = step_for(subject, fmt::format("Change the settings of {} in {}.", subject.name(),
                                               describe_place(subject, place)));
     if (place) step.file = place->file;
+    step.settings_text = find_settings_text(subject, step.file);
+    step.is_automatic = !step.settings_text.read.empty();
     if (added.empty() || added.back().text != step.text) added.push_back(by_hand(std::move(step)));
-    added.back().settings.push_back({name, subject.next_setting(name), value,
-                                     line_for(place ? place->form : usual, name, value)});
+    const auto form = place ? place->form : usual;
+    added.back().settings.push_back(
+        {name, subject.next_setting(name), value, line_for(form, name, value), form});
   }
   const auto* const access = distribution::container_access(subject.run_by());
   if (!added.empty() && access != nullptr && access->hold_others != nullptr) {
-    const auto hold =
-        step_for(subject,
-                 "Keep the StatefulSet from restarting its other pods. Change this back when all "
+    const auto hold = automatic(
+        {.text = "Keep the StatefulSet from restarting its other pods. Change this back when all "
                  "members work.",
-                 access->hold_others(subject.installation().member));
+         .command = access->hold_others(subject.installation().member)});
     if (std::ranges::count(steps, hold) == 0) steps.push_back(hold);
   }
   steps.insert(steps.end(), added.begin(), added.end());
@@ -194,8 +213,8 @@ void add_settings(Steps& steps, const Subject& subject, const NewSettings& setti
 
 void add_stop(Steps& steps, const Subject& subject) {
   if (can_be_stopped(subject))
-    steps.push_back(
-        step_for(subject, fmt::format("Stop {}.", subject.name()), subject.installation().stop()));
+    steps.push_back(automatic(
+        step_for(subject, fmt::format("Stop {}.", subject.name()), subject.installation().stop())));
 }
 
 void add_set_aside(Steps& steps, const Subject& subject) {
@@ -218,6 +237,7 @@ void add_set_aside(Steps& steps, const Subject& subject) {
     directories.push_back(wal);
   const auto etcd = subject.installation();
   step.command = subject.is_bitnami() ? etcd.move_out_of(data) : etcd.set_aside(directories);
+  step.is_automatic = true;
   step.text = can_be_stopped(subject)
                   ? fmt::format("Stop {}, and set its data aside.", subject.name())
                   : fmt::format("Set the data of {} aside.", subject.name());
@@ -249,11 +269,12 @@ Fix start_as_it_is(const Subject& subject) {
   const auto etcd = subject.installation();
   const bool is_missing = subject.report().state == HostReport::State::kMissing;
   const auto command = is_missing ? etcd.restart_with_new_settings() : etcd.start();
-  return {"Start etcd. If it stops again, run this check again.",
-          {declare(Action::kStart, subject,
-                   step_for(subject, fmt::format("Start {}.", subject.name()), command))},
-          command.empty() ? "If nothing is wrong there, start it."
-                          : fmt::format("If nothing is wrong there, start it: `{}`", command)};
+  return {
+      "Start etcd. If it stops again, run this check again.",
+      {declare(Action::kStart, subject,
+               automatic(step_for(subject, fmt::format("Start {}.", subject.name()), command)))},
+      command.empty() ? "If nothing is wrong there, start it."
+                      : fmt::format("If nothing is wrong there, start it: `{}`", command)};
 }
 
 Fix change_settings(std::string summary, const Subject& subject, const NewSettings& settings) {

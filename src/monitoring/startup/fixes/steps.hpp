@@ -13,8 +13,6 @@ using Steps = std::vector<FixStep>;
 /// Names and new values. An empty value removes the setting.
 using NewSettings = std::vector<std::pair<std::string, std::string>>;
 
-/// Whether there is a script that reads its settings and its log.
-bool is_readable(const distribution::Distribution& run_by);
 bool is_container(const Subject& subject);
 /// False for a pod, which its controller starts again at once.
 bool can_be_stopped(const Subject& subject);
@@ -25,6 +23,8 @@ FixStep declare(Action action, const Subject& subject, FixStep step);
 /// For a change that the user makes without a command of ours. It keeps an `undo` that the step
 /// has.
 FixStep by_hand(FixStep step);
+/// Lets `--fix` run the step, if it has a command.
+FixStep automatic(FixStep step);
 /// Saves the keys that a member serves in a new file, whose name begins with `stem`.
 FixStep save_keys(const Situation& situation, const Subject& subject, std::string text,
                   std::string_view stem);

@@ -21,6 +21,7 @@ void add_way_to_data(Steps& steps, const Subject& subject) {
                              report.mount_unit.empty()
                                  ? "mount " + shell_word(report.unmounted)
                                  : "systemctl start " + shell_word(report.mount_unit)));
+    steps.back().is_automatic = true;
     steps.back().undo =
         "Stop etcd, and unmount the volume. The mount only hides what is there now.";
   } else if (report.other_data.size() == 1 && subject.installation().is_service()) {

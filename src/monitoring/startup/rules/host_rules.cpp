@@ -140,7 +140,7 @@ FixStep give_volume_to_etcd(const Subject& subject, const distribution::Containe
                            directory),
                access.with_volumes(subject.installation().member, "sh -c " + shell_word(script)));
   step.undo = "The command lists the earlier owners: give the files back to them with chown.";
-  return step;
+  return automatic(std::move(step));
 }
 
 // Other programs may keep their files in the same directory, so only etcd's own are changed.
@@ -181,6 +181,7 @@ Steps give_data_to_etcd(const Subject& subject, const std::string& directory) {
             ? "The owners in `member` cannot be brought back unless you note them."
             : fmt::format("Run `chown -R {}: {}`.", shell_word(earlier), shell_word(member));
   }
+  for (auto& step : steps) step = automatic(std::move(step));
   return steps;
 }
 
@@ -195,7 +196,7 @@ FixStep give_file_to_etcd(const Subject& subject, const std::string& path) {
   step.command =
       fmt::format("{} {}", is_own ? "chmod u+r" : "chown " + shell_word(user), shell_word(path));
   step.undo = fmt::format("Run `{} {}`.", is_own ? "chmod u-r" : "chown root", shell_word(path));
-  return step;
+  return automatic(std::move(step));
 }
 
 // The directories above `path` that etcd may not enter.
@@ -213,7 +214,7 @@ Steps open_directories(StartFinding& finding, const Subject& subject, const std:
       step.undo = fmt::format("Run `chmod {} {}`.", shell_word(report.owners.at(directory).mode),
                               shell_word(directory));
     }
-    steps.push_back(by_hand(std::move(step)));
+    steps.push_back(automatic(by_hand(std::move(step))));
   }
   return steps;
 }
@@ -477,10 +478,10 @@ MaybeFinding not_launched(const Situation& /*situation*/, const Subject& subject
         {fmt::format("Its state is {}{}{}.", waiting, message.empty() ? "" : ": ", message)});
   }
   add_events(finding, subject, {"ount", "ttach", "sandbox", "process manifest"});
-  finding.fix = {
-      "Let etcd be started. Its data is not the problem.",
-      {declare(Action::kChangeHost, subject,
-               step_for(subject, std::string(obstacle->step), std::string(obstacle->command)))}};
+  finding.fix = {"Let etcd be started. Its data is not the problem.",
+                 {declare(Action::kChangeHost, subject,
+                          automatic(step_for(subject, std::string(obstacle->step),
+                                             std::string(obstacle->command))))}};
   if (obstacle->command.empty()) finding.fix.steps.front() = by_hand(finding.fix.steps.front());
   return finding;
 }

@@ -159,6 +159,25 @@ MaybeFinding differs_from_others(const Situation& situation, const Subject& subj
   return finding;
 }
 
+// A learner beside three voters may be meant to stay one. So may one that never had trouble.
+MaybeFinding not_promoted(const Situation& situation, const Subject& subject) {
+  const auto* const keeper = situation.quorum_for(subject);
+  if (!subject.site().client.is_learner || keeper == nullptr) return {};
+  const auto voters =
+      std::ranges::count(keeper->answered_members(), false, &model::MemberEntry::learner);
+  const bool has_rejoined = std::ranges::any_of(subject.report().starts, [&](const Start& start) {
+    return start.has_failed() || (!start.member.none() && start.member != subject.id());
+  });
+  if (!has_rejoined || (voters > 1 && voters % 2 == 1)) return {};
+  auto finding = finding_for(subject, "not-promoted",
+                             fmt::format("{} has joined, but is still a learner.", subject.name()));
+  finding.evidence.push_back(
+      {fmt::format("The cluster has {} {}.", voters, voters == 1 ? "voter" : "voters")});
+  finding.fix = {"Make it a voter, unless it is meant to stay a learner.",
+                 {promote_learner(situation, subject, *keeper)}};
+  return finding;
+}
+
 }  // namespace
 
 bool uses_wrong_directory(const Situation& situation, const Subject& subject) {
@@ -217,7 +236,7 @@ std::string describe_earlier(const EarlierState& state, const Subject& subject) 
 MaybeFinding find_serving_cause(const Situation& situation, const Subject& subject) {
   for (const auto rule :
        {&volume_not_mounted, &serves_other_directory, &started_empty, &differs_from_others,
-        &emptied_since, &behind_its_past, &disk_full, &restarted_repeatedly}) {
+        &emptied_since, &behind_its_past, &disk_full, &restarted_repeatedly, &not_promoted}) {
     if (auto finding = rule(situation, subject)) return finding;
   }
   return {};

@@ -10,9 +10,10 @@
 #include "base/units.hpp"
 #include "distribution/container_access.hpp"
 #include "distribution/inspect/scripts.hpp"
+#include "distribution/installation.hpp"
 #include "os/process.hpp"
 #include "startup/census.hpp"
-#include "startup/fixes/steps.hpp"
+#include "startup/survey/host_shell.hpp"
 #include "startup/survey/sources.hpp"
 #include "startup/yaml_facts.hpp"
 
@@ -29,8 +30,7 @@ std::string printable_words() {
   return fmt::to_string(fmt::join(etcdlog::printable_settings(), " "));
 }
 
-// Without sudo, the script reads what it may. ssh must not ask: several run at once, without a
-// terminal.
+// Without sudo, the script reads what it may.
 ReportCommand host_report_command(const distribution::Distribution& run_by, const Site& site,
                                   const SurveyOptions& options) {
   const char* const service = std::getenv("ETCD_SERVICE");
@@ -47,8 +47,7 @@ ReportCommand host_report_command(const distribution::Distribution& run_by, cons
           : fmt::format(
                 R"({}if is_this_machine "$1" && command -v systemctl >/dev/null; then echo local; exec sh -c "$2"; fi; {})",
                 distribution::inspect::this_machine(),
-                options.is_local_only ? "false"
-                                      : R"(exec ssh -o BatchMode=yes -o ConnectTimeout=8 "$@")");
+                options.is_local_only ? "false" : fmt::format(R"(exec {} "$@")", kSsh));
   return {{"sh", "-c", reach, "sh", site.host, remote},
           std::string(distribution::inspect::report_host())};
 }
@@ -147,7 +146,7 @@ HostReport report_from(const async::ProcessResult& result) {
   auto report = read_host_report(result.out, SystemClock().now().wall);
   if (!report.is_complete) return unread_host(reason_in(result));
   if (!report.absent.empty()) return unread_host(report.absent);
-  if (!is_readable(*report.run_by))
+  if (!is_inspected(*report.run_by))
     report.unread.push_back(fmt::format("its host: it runs {}", report.run_by->name));
   forget_remote_ports(report);
   return report;
@@ -157,7 +156,7 @@ HostReport report_from(const async::ProcessResult& result) {
 
 Task<HostReport> read_host(const distribution::Distribution& run_by, const Site& site,
                            const SurveyOptions& options) {
-  if (!is_readable(run_by)) co_return unread_host(fmt::format("it runs {}", run_by.name));
+  if (!is_inspected(run_by)) co_return unread_host(fmt::format("it runs {}", run_by.name));
   if (!is_host_name(site.host)) co_return unread_host("its address is not a host name");
   if (options.is_local_only && !run_by.has_shell) co_return unread_host("it is a container");
   const auto command = run_by.has_shell ? host_report_command(run_by, site, options)

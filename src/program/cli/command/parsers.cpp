@@ -44,4 +44,9 @@ std::string alternatives(const Words& words) {
   return text;
 }
 
+Result<ClusterId> hexadecimal_id(const std::string& text) {
+  if (const auto id = parse_hex(text)) return ClusterId{*id};
+  return usage_error("\"{}\" is not a hexadecimal id", text);
+}
+
 }  // namespace etcdmon::cli

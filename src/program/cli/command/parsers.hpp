@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/clock.hpp"
+#include "base/ids.hpp"
 #include "cli/command/exit.hpp"
 #include "distribution/distribution.hpp"
 #include "os/from_chars.hpp"
@@ -43,5 +44,7 @@ Parser<T> number_in(T least, T most = std::numeric_limits<T>::max()) {
 
 /// "a, b or c".
 std::string alternatives(const Words& words);
+
+Result<ClusterId> hexadecimal_id(const std::string& text);
 
 }  // namespace etcdmon::cli

@@ -52,11 +52,6 @@ Result<Words> names_of_hosts(const std::string& text) {
   return names;
 }
 
-Result<ClusterId> hexadecimal_id(const std::string& text) {
-  if (const auto id = parse_hex(text)) return ClusterId{*id};
-  return usage_error("\"{}\" is not a hexadecimal id", text);
-}
-
 Result<model::Severity> failing_severity(const std::string& text) {
   ETCDMON_TRY(const auto name, one_of("severity", {"warning", "critical"})(text));
   return name == "warning" ? model::Severity::kWarning : model::Severity::kCritical;
@@ -82,6 +77,10 @@ struct CheckHealthOptions : CheckOptions {
                "Find out why a member does not start: read the log and the settings of every "
                "member, and print the "
                "cause and the fix. It changes nothing."};
+  Switch fix{*this, "fix",
+             "With --hosts: run the steps of the fix after one question, unless one of them needs "
+             "a person."};
+  Switch yes{*this, "yes", "With --fix: do not ask for confirmation."};
   Flag<Words> host{*this,
                    {"host", "names",
                     "With --hosts: further hosts, Compose services or pods (NAMESPACE/POD), "
@@ -403,6 +402,9 @@ Result<Exit> check_health(const CheckHealthOptions& options) {
     return usage_error("--hosts cannot be used with --down or --fail-on");
   if (!options.hosts && (options.host || options.run_with.is_given()))
     return usage_error("--host and --run-with need --hosts");
+  if (options.fix && (!options.hosts || options.output.is_json()))
+    return usage_error("--fix needs --hosts, and cannot be used with -o json");
+  if (options.yes && !options.fix) return usage_error("--yes needs --fix");
   if (options.hosts) {
     constexpr std::chrono::seconds kHostTimeout{45};
     Words hosts;
@@ -413,7 +415,9 @@ Result<Exit> check_health(const CheckHealthOptions& options) {
         .hosts = std::move(hosts),
         .run_with = options.run_with.is_given() ? *options.run_with : std::string(),
         .timeout = options.timeout.is_given() ? *options.timeout : kHostTimeout,
-        .is_json = options.output.is_json()};
+        .is_json = options.output.is_json(),
+        .fixes = options.fix,
+        .yes = options.yes};
     ETCDMON_TRY(const auto exit, check_hosts(options.checked_settings(), options.start, request));
     return options.with_unchecked_limits(exit);
   }
@@ -474,7 +478,8 @@ Command check_command() {
           "out.\n"
           "With -o nagios: 0 OK, 1 WARNING (such as one lost member), 2 CRITICAL (such as lost\n"
           "quorum), 3 UNKNOWN (also for invalid flags).\n"
-          "With --hosts, 0 means that all members serve requests.\n"
+          "With --hosts, 0 means that all members serve requests. With --fix, 130 means that it "
+          "was\ninterrupted; the same command continues.\n"
           "Without --timeout, the check may take up to 30s to confirm that a member has stalled,\n"
           "or longer with an --election-timeout above 1s. --hosts waits 45s for each host.",
       .examples =
@@ -484,6 +489,7 @@ Command check_command() {
           "  etcd-monitor check --endpoints=localhost:2379 -o nagios\n"
           "  etcd-monitor check --endpoints=localhost:2379 --down=m2,m3\n"
           "  etcd-monitor check --hosts --endpoints=etcd1:2379,etcd2:2379,etcd3:2379\n"
+          "  etcd-monitor check --hosts --fix --cluster=prod\n"
           "  etcd-monitor check --hosts --distribution=statefulset --host=milvus/etcd-0\n"
           "  etcd-monitor check --endpoints=localhost:2379 --max-latency-ms=50 --quiet\n"
           "  etcd-monitor check --server=https://monitor.example.com:8080 --down=m2\n"

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
+#include <set>
 #include <tuple>
 #include <utility>
 
@@ -18,10 +19,12 @@
 #include "cli/cluster/backup/backup.hpp"
 #include "cli/output/start_text.hpp"
 #include "cli/output/style.hpp"
+#include "cli/status/check_fix.hpp"
 #include "cli/target/chosen_cluster.hpp"
 #include "cli/target/reported_losses.hpp"
 #include "os/temporary_file.hpp"
 #include "os/terminal.hpp"
+#include "startup/apply/fix_run.hpp"
 #include "startup/finding_json.hpp"
 #include "startup/recording.hpp"
 #include "startup/survey/survey.hpp"
@@ -132,11 +135,23 @@ std::string question_text(const startup::OpenQuestion& question,
   return steps.empty() ? "" : fmt::format("\n{}\n{}", printable_line(question.text), steps);
 }
 
+// Empty: it would refuse, or is running already.
+std::string command_to_fix(const startup::StartFacts& facts, const HostsRequest& request) {
+  if (request.fixes || facts.loss || facts.is_rolled_back) return {};
+  model::Command command{model::Verb::kCheckHostsFix};
+  for (const auto& host : request.hosts) command.arguments.push_back(model::flag("host", host));
+  if (!request.run_with.empty())
+    command.arguments.push_back(model::flag("run-with", request.run_with));
+  return facts.commands.run(command);
+}
+
 std::string hosts_text(const std::string& cluster, const startup::StartDiagnosis& diagnosis,
-                       const startup::StartFacts& facts) {
+                       const startup::StartFacts& facts, const HostsRequest& request) {
   auto text =
       fmt::format("{}: {}\n", cluster, count_of_members(diagnosis)) + table_of_sites(diagnosis);
-  for (const auto& finding : diagnosis.findings) text += start_finding_text(finding);
+  const auto fix = command_to_fix(facts, request);
+  for (const auto& finding : diagnosis.findings)
+    text += start_finding_text(finding, startup::is_automatic(finding) ? fix : "");
   for (const auto& question : diagnosis.questions) text += question_text(question, diagnosis);
   const auto is_unread = [](const startup::SiteSummary& site) {
     return !site.unread.empty() && !site.unread.front().starts_with("its host: it runs ");
@@ -147,7 +162,8 @@ std::string hosts_text(const std::string& cluster, const startup::StartDiagnosis
         "containers, add\n"
         "--distribution=statefulset or docker, and --host with the name of a pod or service.\n";
   // After a loss, the next step of a plain `check` would only be this command again.
-  if (!diagnosis.findings.empty() && (facts.loss || facts.is_rolled_back)) return text;
+  if (!diagnosis.findings.empty() && (facts.loss || facts.is_rolled_back || request.fixes))
+    return text;
   return text + fmt::format("\n{}:\n  {}\n", conclusion_of(diagnosis),
                             facts.commands.run({model::Verb::kCheck}));
 }
@@ -246,27 +262,69 @@ Result<startup::StartFacts> collect_start_facts(const app::Settings& settings, c
     if (const auto error = os::write_atomically(path, startup::to_recording(facts)))
       print_warning("cannot write {}: {}", path, error.message());
   }
+  add_reported_loss(ReportedLosses::read(start), cluster, facts);
+  facts.commands = commands_like(start, cluster, request);
   return facts;
+}
+
+// Empty: no quorum has answered.
+std::string describe_tolerance(const startup::StartFacts& facts) {
+  const auto has_quorum = [](const startup::Site& site) { return site.client.has_quorum; };
+  const auto quorum = std::ranges::find_if(facts.sites, has_quorum);
+  if (quorum == facts.sites.end()) return {};
+  std::set<MemberId> serving;
+  for (const auto& site : facts.sites)
+    if (has_quorum(site)) serving.insert(site.client.member);
+  const auto voters =
+      std::ranges::count(quorum->client.members, false, &model::MemberEntry::learner);
+  const auto spare = std::ssize(serving) - (voters / 2 + 1);
+  return spare < 1
+             ? std::string(" It cannot lose a member.")
+             : fmt::format(" It tolerates the loss of {} member{}.", spare, spare == 1 ? "" : "s");
+}
+
+// Only a new diagnosis shows whether the steps have helped.
+Result<Exit> fix_and_check(const FixRequest& request, const startup::StartFacts& facts,
+                           const startup::StartDiagnosis& diagnosis) {
+  ETCDMON_TRY(const auto exit, fix_members(request, facts, diagnosis));
+  if (exit != Exit::kOk) return exit;
+  ETCDMON_TRY(const auto after, request.look());
+  const auto now = startup::diagnose_start(after);
+  const auto result = exit_of_diagnosis(now);
+  if (result == Exit::kOk) {
+    fmt::print("Done. {}: {}{}\n", request.cluster.name, count_of_members(now),
+               describe_tolerance(after));
+    return result;
+  }
+  auto again = request.hosts;
+  again.fixes = false;
+  fmt::print("\nThe steps have run, but not all is well yet.\n{}",
+             hosts_text(request.cluster.name, now, after, again));
+  return result;
 }
 
 }  // namespace
 
 Result<Exit> check_hosts(const app::Settings& settings, const StartUp& start,
                          const HostsRequest& request) {
+  if (request.fixes) {
+    if (const auto only = find_cluster(settings, nullptr); !only) return only.error();
+  }
   auto exit = Exit::kOk;
   json all = json::array();
   for (const auto& cluster : settings.clusters) {
     if (os::is_terminal(os::kStderr))
       fmt::print(stderr, "Asking the members of {} and reading their hosts...\n", cluster.name);
-    ETCDMON_TRY(auto facts, collect_start_facts(settings, start, cluster, request));
-    add_reported_loss(ReportedLosses::read(start), cluster, facts);
-    facts.commands = commands_like(start, cluster, request);
+    const auto look = [&] { return collect_start_facts(settings, start, cluster, request); };
+    ETCDMON_TRY(const auto facts, look());
     const auto diagnosis = startup::diagnose_start(facts);
     exit = std::max(exit, exit_of_diagnosis(diagnosis));
     if (request.is_json)
       all.push_back(hosts_json(cluster.name, diagnosis));
     else
-      fmt::print("{}", hosts_text(cluster.name, diagnosis, facts));
+      fmt::print("{}", hosts_text(cluster.name, diagnosis, facts, request));
+    if (request.fixes && !diagnosis.findings.empty())
+      return fix_and_check({settings, cluster, request, look}, facts, diagnosis);
   }
   if (request.is_json)
     fmt::print(

@@ -14,6 +14,8 @@ struct HostsRequest {
   std::string run_with{};  ///< empty: ssh
   Duration timeout{};      ///< for each host
   bool is_json = false;
+  bool fixes = false;  ///< run the steps; for one cluster, and not with JSON
+  bool yes = false;
 };
 
 /// Prints why members do not start. kOk: all have answered, and serve; kFailed: there is a finding;
