@@ -31,7 +31,8 @@ class FollowedSteps(RepairCase):
             lines = (self.next_step()["command"] or "").splitlines()
             return len(lines) == len(words) and all(word in line for word, line in zip(words, lines))
         self.wait(f"a next step with {words}", is_advised)
-        done = self.paste(self.next_step()["command"])
+        command = self.next_step()["command"]
+        done = self.paste(command + " --yes" * ("repair now" in command))
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         self.assertEqual(self.put("small", 100_000), 200)
         self.wait("the end of the problem", lambda: not str(self.next_step().get("rule")).startswith("Alarm"))
@@ -53,7 +54,7 @@ class FollowedSteps(RepairCase):
         self.start_cluster(f"--quota-backend-bytes={QUOTA}")
         self.start_repairing({})
         self.fill()
-        self.follow("compaction", "defrag", "alarm disarm")
+        self.follow("repair now")
 
         self.add_learner("m4")
         self.wait("the learner", lambda: all(each["db_size"] for each in self.api("cluster/members")["members"]))
@@ -61,7 +62,7 @@ class FollowedSteps(RepairCase):
         revision = json.loads(self.cluster.ctl("endpoint", "status", "-w", "json"))[0]["Status"]["header"]["revision"]
         self.cluster.ctl("compaction", "--physical", str(revision))
         self.cluster.ctl("--command-timeout=60s", "defrag")
-        self.follow("member promote", "defrag", "alarm disarm")
+        self.follow("repair now")
 
     def raise_corrupt_alarm(self) -> None:
         """Without a member, as etcd 3.5 does."""

@@ -148,10 +148,10 @@ class Recipe(GuestCase):
     def repair_full_database(self) -> None:
         write = f"head -c 1000000 /dev/zero | tr '\\0' x | {ETCDCTL} --user=root:secret put /large"
         self.type(f"while {write}; do :; done", prints="space exceeded")
-        self.wait_until("etcd-monitor status >status || true; grep -q 'alarm disarm' status")
+        self.wait_until("etcd-monitor status >status || true; grep -q 'repair now' status")
         commands = re.findall(r"(?m)^ *Run\b.*:\n((?: {4}.*\n)+)", self.type("cat status"))[0]
         # Under emulation, a TLS handshake can take longer than the default of 2 s.
-        self.type(f"export ETCDCTL_DIAL_TIMEOUT=60s\n{commands}")
+        self.type(f"export ETCD_MONITOR_DIAL_TIMEOUT=60s\n{commands.rstrip()} --yes")
         self.type(f"{write}; {ETCDCTL} --user=root:secret get /kept", prints="(?s)OK.*value")
         self.wait_until("etcd-monitor status >/dev/null")
 

@@ -100,7 +100,7 @@ class Commands(recipes.Hosts):
         self.assertEqual(self.type("find /var/lib/etcd-monitor -user root"), "", "the service must still own all its files")
         step = self.empty_full_database("etcd-monitor", f"etcd-monitor ctl {CONFIG}", f"status {CONFIG}")
         self.assertEqual(step["where"], "Run as root on the monitor's host")
-        self.assertRegex(step["command"], rf"\A(etcd-monitor ctl {CONFIG}) compaction --physical \d+ --cluster-id=\w+ &&\n\1 defrag --cluster &&\n\1 alarm disarm\Z")
+        self.assertRegex(step["command"], rf"\Aetcd-monitor repair now --cluster-id=\w+ {CONFIG}\Z")
 
 
 if __name__ == "__main__":

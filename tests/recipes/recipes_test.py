@@ -81,7 +81,7 @@ class Recipe:
     def empty_full_database(self, monitor, ctl, status="status"):
         """Fills the database with old revisions, and pastes the next step into a terminal. Returns that step."""
         self.type(f"head -c 500000 /dev/zero | tr '\\0' x >value; for i in $(seq 200); do {ctl} put /filler <value >/dev/null || break; done")
-        self.type(f"for i in $(seq 90); do {monitor} {status} -o json >status || true; grep -q 'alarm disarm' status && exit; sleep 1; done; false")
+        self.type(f"for i in $(seq 90); do {monitor} {status} -o json >status || true; grep -q 'repair now' status && exit; sleep 1; done; false")
         step = json.loads(self.type("cat status"))["next"]
         print(self.type(f"while sleep 1; do echo y; done | script -qec {shlex.quote(step['command'])} /dev/null"), flush=True)
         self.type(f"{ctl} put /filler small")

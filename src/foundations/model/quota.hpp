@@ -14,4 +14,10 @@ constexpr bool reaches_quota(std::int64_t bytes, std::int64_t quota) {
   return quota > 0 && bytes + kLargestWrite >= quota;
 }
 
+/// From this share of the quota on, it is worth discarding the history to free space.
+constexpr bool nears_quota(std::int64_t bytes, std::int64_t quota) {
+  constexpr std::int64_t kPercent = 65;
+  return quota > 0 && bytes * 100 >= quota * kPercent;
+}
+
 }  // namespace etcdmon::model

@@ -15,8 +15,6 @@
 
 namespace etcdmon::repair {
 
-/// Until ChangedCluster::view() shows what a step has changed.
-inline constexpr std::chrono::seconds kAfterStep{3};
 /// Longer reads are blocked by a defragmentation.
 inline constexpr std::chrono::seconds kMaxRead{2};
 

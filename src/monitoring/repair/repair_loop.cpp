@@ -16,6 +16,8 @@ using namespace std::chrono_literals;
 using What = Decision::What;
 
 constexpr auto kEvaluateEvery = 5s;
+// Until the monitor has seen what a step has changed.
+constexpr auto kAfterStep = 3s;
 // On a very slow disk, each commit of the database blocks reads for some seconds.
 constexpr auto kMaxReadOfSlowLeader = 10s;
 // A backup may wait for its storage for much longer.

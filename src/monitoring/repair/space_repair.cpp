@@ -19,6 +19,9 @@ namespace {
 using What = Decision::What;
 using Remedy = alert::SpacePlan::Remedy;
 
+// A command checks the members far more often than a monitor, and writes may be failing.
+constexpr std::chrono::seconds kViewFollows{1};
+
 // plan_space() selects the members, so the limits of routine defragmentations do not apply.
 RemediationSettings settings_of_request() {
   RemediationSettings settings;
@@ -59,6 +62,7 @@ void suspect_full_disks(ClusterFacts& facts) {
 // The routine repairs that do what plan_space() advises for a database without an alarm.
 void plan_for_nearly_full(const ClusterFacts& facts, SpaceProposal& proposal) {
   const auto space = alert::plan_space(space_facts_of(facts));
+  if (!space.is_nearly_full) return;
   Plan defragment{.kind = Kind::kDefragment,
                   .reason = "The database is nearly full.",
                   .members = running_voters(facts.state)};
@@ -111,12 +115,12 @@ Task<ClusterFacts> SpaceRepair::read_facts() {
   co_return facts;
 }
 
-Task<SpaceProposal> SpaceRepair::propose(bool is_nearly_full) {
+Task<SpaceProposal> SpaceRepair::propose() {
   auto facts = co_await read_facts();
   SpaceProposal proposal{.state = facts.state};
   if (is_full(facts))
     proposal.plans.push_back(needed_repairs(settings_, facts).front());
-  else if (is_nearly_full)
+  else
     plan_for_nearly_full(facts, proposal);
   if (const auto* const leader = facts.state.leader()) facts.compactable = leader->revision;
   for (auto& plan : proposal.plans) {
@@ -158,6 +162,9 @@ Decision SpaceRepair::limit_to_consent(Decision decision, const ClusterFacts& fa
   if (decision.what == What::kPropose ||
       (decision.what == What::kStep && is_final && accepted_.find(kind) == nullptr))
     return stop("The cluster has changed, so the plan needs a new confirmation.");
+  // A full database still accepts deletions, which a later revision would make final.
+  if (decision.what == What::kStep && kind == Step::Kind::kCompact)
+    decision.step.revision = std::min(decision.step.revision, accepted_.find(kind)->revision);
   return decision;
 }
 
@@ -198,7 +205,7 @@ Task<> SpaceRepair::run_step(Step step, etcd::ClusterState state) {
   record.ended = clock_.now().wall;
   memory_.current->steps.push_back(std::move(record));
   progress_ = clock_.now().steady;
-  settled_ = progress_ + kAfterStep;
+  settled_ = progress_ + kViewFollows;
 }
 
 }  // namespace etcdmon::repair

@@ -36,8 +36,8 @@ class SpaceRepair {
   /// `reads_disks`: see FactCollector::configure().
   SpaceRepair(ChangedCluster& cluster, const Clock& clock, bool reads_disks);
 
-  /// Changes nothing. Without `is_nearly_full`, only a NOSPACE alarm needs a repair.
-  Task<SpaceProposal> propose(bool is_nearly_full);
+  /// Changes nothing.
+  Task<SpaceProposal> propose();
   /// Accepts its risks. Requires that it has plans, and that nothing blocks them. It may be that of
   /// another SpaceRepair.
   void accept(SpaceProposal proposal);

@@ -31,11 +31,8 @@ struct FilledCluster {
 
   SpaceProposal propose() {
     SpaceRepair repair(access, cluster.clock(), reads_disks);
-    const bool is_nearly_full =
-        std::ranges::any_of(cluster.state().members,
-                            [](const auto& member) { return member.db_size > 50 * test::kMiB; });
     Loop loop;
-    return async::test::run(loop, repair.propose(is_nearly_full));
+    return async::test::run(loop, repair.propose());
   }
 
   Decision run(SpaceProposal proposal) {
@@ -185,6 +182,14 @@ TEST(SpaceRepair, ChangesNothingThatWasNotConfirmed) {
     EXPECT_THAT(filled.run(proposal).why, HasSubstr(result));
     EXPECT_THAT(filled.cluster.steps(), IsEmpty()) << result;
   }
+}
+
+TEST(SpaceRepair, KeepsTheHistoryAfterTheConfirmedRevision) {
+  FilledCluster filled(true);
+  const auto proposal = filled.propose();
+  filled.cluster.advance(1min);
+  EXPECT_EQ(filled.run(proposal).end, Plan::State::kDone);
+  EXPECT_EQ(filled.cluster.steps().at(0), proposal.steps.at(0));
 }
 
 TEST(SpaceRepair, GoesOnToNoOtherMemberAfterAFailure) {

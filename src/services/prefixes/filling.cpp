@@ -12,6 +12,7 @@
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
 #include "etcd/kv.hpp"
+#include "model/quota.hpp"
 #include "prefixes/scan/page_plans.hpp"
 #include "prefixes/writes/leading.hpp"
 #include "prefixes/writes/sample.hpp"
@@ -83,7 +84,6 @@ LargestPrefix largest_of(const PrefixSamples& samples) {
           .total = sum_under({}, samples).bytes};
 }
 
-constexpr std::uint64_t kNearlyFullPercent = 65;
 // Large values leave gaps in the file: more than a tenth may be free although only keys fill it.
 constexpr std::uint64_t kInUsePercent = 80;
 // Each key needs some more bytes in the file than its key and value have. A compaction frees less
@@ -138,7 +138,9 @@ std::int64_t compacted_revision(const model::Observation& seen) {
 
 bool is_nearly_full(const model::ClusterView& view) {
   const auto& [size, quota] = std::pair(view.metrics.db_size, view.metrics.db_quota);
-  const bool is_large = size && quota && *quota > 0 && *size * 100 >= *quota * kNearlyFullPercent;
+  const bool is_large =
+      size && quota &&
+      model::nears_quota(static_cast<std::int64_t>(*size), static_cast<std::int64_t>(*quota));
   return is_large || is_full(view);
 }
 

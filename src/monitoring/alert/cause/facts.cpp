@@ -20,6 +20,7 @@ namespace {
 
 using model::Reach;
 
+constexpr std::chrono::minutes kLongerThanReboot{5};
 constexpr std::chrono::hours kGoneLong{1};
 
 // Peer URLs come first: a client URL may be that of a load balancer.
@@ -84,8 +85,9 @@ AdvisedMember member_of(const model::MemberFacts& facts, const model::MemberAsse
       std::ranges::any_of(assessment.verdicts, [&judged](const model::Verdict& verdict) {
         return verdict.check == model::Check::kAlarmNospace && verdict.since < judged.since;
       });
-  member.may_be_lost =
-      !member.runs && host_silent && assessment.at.steady - judged.since >= kGoneLong;
+  const auto away = !member.runs && host_silent ? assessment.at.steady - judged.since : Duration();
+  member.stays_away = away >= kLongerThanReboot;
+  member.may_be_lost = away >= kGoneLong;
   return member;
 }
 

@@ -90,6 +90,8 @@ SpacePlan plan_space(const SpaceFacts& facts) {
   const FileSizes sizes(facts);
   for (const auto& file : files) {
     plan.has_free_file |= sizes.is_mostly_free(file);
+    plan.is_nearly_full |=
+        !file.is_learner && model::nears_quota(file.size.value_or(0), file.quota);
     if (sizes.needs_promotion(file)) plan.promoted.push_back(file.member);
   }
   // Either shows that an earlier compaction has freed enough.

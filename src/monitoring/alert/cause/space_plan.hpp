@@ -50,7 +50,8 @@ struct SpacePlan {
   bool compacts = true;
   /// The history is compacted already, but the sizes do not show yet what that has freed.
   bool has_outdated_sizes = false;
-  bool has_free_file = false;  ///< most of a large file is free space
+  bool has_free_file = false;   ///< most of a large file is free space
+  bool is_nearly_full = false;  ///< the file of a voter nears its quota
   /// etcd cannot defragment a learner, so these become voters first.
   std::vector<MemberId> promoted{};
   std::vector<MemberId> skipped{};  ///< a defragmentation would not help them; all others get one

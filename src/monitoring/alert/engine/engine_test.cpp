@@ -181,6 +181,8 @@ TEST(Engine, TheNextStepHasTheCurrentRevision) {
   auto scene = Scene::of(3);
   WordedEngine engine("prod");
   scene.verdict(model::Check::kAlarmNospace, Severity::kCritical);
+  // `repair now` reads the revision itself, but it is not advised while a voter is down.
+  model::set_reach(scene.assessment.members[2], model::Reach::kUnreachable);
   for (const int revision : {480'000, 490'000}) {
     for (auto& member : scene.seen.members) member.status->revision = revision;
     (void)engine.step(scene.now, scene.input());

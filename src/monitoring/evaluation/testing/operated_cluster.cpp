@@ -28,7 +28,7 @@ std::string host_of(const std::string& member) {
 
 std::string verb_of(const std::string& line) {
   static const RE2 kVerb(
-      R"(^(?:etcd-monitor )?((?:ctl )?(?:alarm |backup |member |systemctl )?[a-z-]+))");
+      R"(^(?:etcd-monitor )?((?:ctl )?(?:alarm |backup |member |repair |systemctl )?[a-z-]+))");
   auto words = line;
   RE2::GlobalReplace(&words, R"( --\S+)", "");
   std::string verb;
@@ -145,6 +145,18 @@ std::string OperatedCluster::disarm() {
   return {};
 }
 
+// Like the command, it promotes a learner only if that keeps the alarm from being disarmed.
+std::string OperatedCluster::repair() {
+  static_cast<void>(compact());
+  for (const auto& name : names()) {
+    const bool is_full = sim[name].values.get(Metric::kDbSize) > 0.99 * kQuota;
+    if (sim[name].entry.learner && is_full)
+      static_cast<void>(change_member("ctl member promote", "member promote " + name));
+  }
+  static_cast<void>(defragment(" --cluster"));
+  return disarm();
+}
+
 // The argument is the id or the name of a member.
 std::string OperatedCluster::change_member(const std::string& verb, const std::string& line) {
   std::string number;
@@ -170,6 +182,7 @@ std::string OperatedCluster::change_member(const std::string& verb, const std::s
 
 std::string OperatedCluster::run_line(const std::string& line, const std::string& hosts) {
   const auto verb = verb_of(line);
+  if (verb == "repair now") return repair();
   if (verb == "ctl compaction") return compact();
   if (verb == "ctl defrag") return defragment(line);
   if (verb == "ctl alarm disarm") return disarm();

@@ -53,6 +53,7 @@ class OperatedCluster {
   std::string compact();
   std::string defragment(const std::string& line);
   std::string disarm();
+  std::string repair();
   std::string change_member(const std::string& verb, const std::string& line);
 
   State state_{"shop", alert::default_rules(), {.cluster = "shop", .has_distribution = true}};

@@ -65,7 +65,7 @@ class DirectCluster final : public repair::ChangedCluster {
   Task<Result<SpaceFinding>> propose() {
     const auto begun = clock_.now().steady;
     while (!Interrupt::stop()) {
-      auto proposal = co_await repair_.propose(prefixes::is_nearly_full(*view()));
+      auto proposal = co_await repair_.propose();
       const auto& blockers = proposal.objections.blockers;
       if (blockers.empty() || clock_.now().steady - begun >= patience_for(blockers.front().reason))
         co_return SpaceFinding{std::move(proposal), filling_.text};

@@ -30,6 +30,8 @@ using StepKind = repair::Step::Kind;
 struct RepairNowOptions : PrintOptions {
   SettingsFlags connection{*this, {"Connection"}};
   ClusterFlag cluster{*this, ClusterFlag::Default::kOnlyOne};
+  Flag<ClusterId> cluster_id{
+      *this, {"cluster-id", "hex", "Refuse if the cluster has another ID."}, hexadecimal_id};
   Switch dry_run{*this, "dry-run", "Print the plan only."};
   Switch yes{*this, "yes", "Do not ask for confirmation."};
 };
@@ -99,6 +101,10 @@ class RepairNow {
     const auto found = propose();
     if (!found) return fail(found.error());
     const auto& proposal = found->proposal;
+    if (const auto id = proposal.state.id;
+        options_.cluster_id && !id.none() && id != *options_.cluster_id)
+      return refuse(fmt::format("these endpoints lead to the cluster {}, not {}", to_hex(id),
+                                to_hex(*options_.cluster_id)));
     if (const auto other = find_repair_of_monitor(options_.start, proposal.state); !other.empty())
       return refuse(other);
     if (!proposal.objections.blockers.empty()) return refuse(describe_refusal(*found));

@@ -323,7 +323,16 @@ std::vector<alert::Finding> DeletionTracker::find_mass_deletion(const Cluster& c
       finding.value = std::max(finding.value, findings[0].value);
     }
     // The alert may stand for several deletions.
-    finding.next = parts_.host.ctl(cluster.name, {model::Verb::kCtlDeletions});
+    const auto command =
+        findings.empty() ? undo_command(deletion) : model::Command{model::Verb::kCtlDeletions};
+    const bool restores = command.verb == model::Verb::kCtlUndelete;
+    auto& next = finding.next.emplace(parts_.host.ctl(cluster.name, command));
+    next.text =
+        fmt::format("If this was an accident, {}.{}{}",
+                    restores ? "restore the keys. The command asks before it writes"
+                             : "list the deletions: each comes with the command that undoes it",
+                    next.text.empty() ? "" : " ", next.text);
+    next.touches = restores ? "the deleted keys only" : "nothing";
     findings = {std::move(finding)};
   }
   return findings;

@@ -52,9 +52,6 @@ void older_data(const RuleInput& input, std::vector<Finding>& findings) {
   }
 }
 
-constexpr std::string_view kListDeletions =
-    "If this was an accident, list the deletions: each comes with the command that undoes it.";
-
 void deleted_share(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Reading>& readings) {
   const auto deletions = input.reported_for(kKeysDeleted);
   readings.push_back({.value = deletions.empty() ? 0 : deletions.front().value.value_or(0)});
@@ -66,10 +63,6 @@ void say_deleted_share(const Breach& breach, Finding& out) {
   out.summary = deletions.front().summary;
   out.detail = deletions.front().detail;
   out.next = deletions.front().next;
-  if (!out.next) return;
-  auto& text = out.next->text;
-  text = fmt::format("{}{}{}", kListDeletions, text.empty() ? "" : " ", text);
-  out.next->touches = "nothing";
 }
 
 }  // namespace

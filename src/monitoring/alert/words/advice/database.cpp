@@ -65,11 +65,15 @@ bool may_defragment(const AdviceFacts& facts) {
 }
 
 // The endpoints may lead to another cluster by the time the command is run.
-model::Command compact_command(const AdviceCase& about) {
-  model::Command command{Verb::kCtlCompaction, {"--physical", fmt::to_string(about.revision)}};
+model::Command bound_to_cluster(const AdviceCase& about, model::Command command) {
   if (const auto id = about.facts.cluster_id; !id.none())
     command.arguments.push_back(model::flag("cluster-id", to_hex(id)));
   return for_cluster(about, std::move(command));
+}
+
+model::Command compact_command(const AdviceCase& about) {
+  return bound_to_cluster(about,
+                          {Verb::kCtlCompaction, {"--physical", fmt::to_string(about.revision)}});
 }
 
 // `snapshot save` overwrites its file, and the member may have lost its data before a second run.
@@ -89,6 +93,10 @@ Step compare_hashes(const AdviceCase& about, std::string text) {
 
 constexpr std::string_view kSaves = "nothing in etcd; writes files to the current directory";
 
+bool defragments(const model::Command& command) {
+  return command.verb == Verb::kCtlDefrag || command.verb == Verb::kRepairNow;
+}
+
 // `step`, followed by how to keep the database from filling up again.
 Step with_prevention(Step step, const AdviceFacts& facts, bool is_full) {
   // Once most of the database is free space, no cause names the keys that have filled it.
@@ -105,7 +113,7 @@ Step with_prevention(Step step, const AdviceFacts& facts, bool is_full) {
   } else if (facts.never_compacted && !has_live_keys && !facts.run_by->is_kubernetes &&
              !facts.run_by->sets_auto_compaction) {
     step.then.text = fmt::format("To prevent it, set {}.", kAutoCompaction);
-  } else if (std::ranges::count(step.commands, Verb::kCtlDefrag, &model::Command::verb) > 0) {
+  } else if (std::ranges::any_of(step.commands, defragments)) {
     step.then.text =
         is_full ? "If it soon fills up again, delete keys or raise `--quota-backend-bytes`."
                 : "Then find out which client is writing so much.";
@@ -160,24 +168,33 @@ std::string explain_promotion(const AdviceCase& about, const Members& learners) 
       names_of(learners), shell_word(about.access.data_dir));
 }
 
-// The commands of the space plan.
+// `repair now` refuses while a voter is down. Without an alarm, it leaves learners alone, and a
+// database that is only larger than the user's own limit.
+std::vector<model::Command> commands_to_reclaim(const AdviceCase& about, bool disarms) {
+  const auto& facts = about.facts;
+  const auto learners = promoted_learners(facts);
+  if (absent_voters(facts).empty() && (disarms || (facts.space.is_nearly_full && learners.empty())))
+    return {bound_to_cluster(about, {Verb::kRepairNow})};
+  std::vector<model::Command> commands;
+  if (facts.space.compacts && about.revision > 0) commands.push_back(compact_command(about));
+  for (const auto* const learner : learners) commands.push_back(promote_command(about, *learner));
+  commands.push_back(defrag_command(about));
+  if (disarms) commands.push_back(for_cluster(about, {Verb::kCtlAlarmDisarm}));
+  return commands;
+}
+
 Step reclaim_space(const AdviceCase& about, bool disarms) {
   const auto& facts = about.facts;
   about.set_key({"old revisions " + facts.filling.last_written});
   const bool compacts = facts.space.compacts;
   const auto learners = promoted_learners(facts);
-  std::vector<model::Command> commands;
-  if (compacts && about.revision > 0) commands.push_back(compact_command(about));
-  for (const auto* const learner : learners) commands.push_back(promote_command(about, *learner));
-  commands.push_back(defrag_command(about));
-  if (disarms) commands.push_back(for_cluster(about, {Verb::kCtlAlarmDisarm}));
   auto text = fmt::format("{}{} one member at a time{}.{}{}", warn_of_live_keys(facts),
                           !compacts ? "Defragment"
                           : disarms ? "Discard the old revisions, defragment"
                                     : "Discard the old revisions, and defragment",
                           disarms ? ", and disarm the alarm" : "",
                           explain_promotion(about, learners), name_live_keys(facts));
-  auto step = own_step(std::move(text), commands, kSpaceTouches);
+  auto step = own_step(std::move(text), commands_to_reclaim(about, disarms), kSpaceTouches);
   if (!learners.empty()) step.touches += fmt::format("; {} becomes a voter", names_of(learners));
   return step;
 }
@@ -425,7 +442,7 @@ Step save_each_cluster(const AdviceCase& about) {
   if (about.facts.clusters.empty()) return {.instruction = std::move(text)};
   std::vector<model::Command> lines;
   for (const auto& server : about.facts.clusters) lines.push_back(save_command(server));
-  return own_step(std::move(text), lines, kSaves);
+  return or_remove_displaced_voter(about, own_step(std::move(text), lines, kSaves));
 }
 
 Step make_backup(const AdviceCase& about) {

@@ -55,6 +55,7 @@ TEST(Compaction, IsNotPromisedToHelpIfLiveKeysMayFillTheDatabase) {
 TEST(Compaction, IsSkippedForFreePagesOnlyIfThereHasBeenOne) {
   for (const bool never_compacted : {true, false}) {
     AdvisedCluster cluster;
+    cluster.down("s3");
     cluster.facts.space =
         plan_for({100, 100, 100}, 10, never_compacted ? Compaction::kNone : Compaction::kEarlier);
     const auto command = cluster.advice("AlarmNospace", "s1").command;
@@ -62,8 +63,22 @@ TEST(Compaction, IsSkippedForFreePagesOnlyIfThereHasBeenOne) {
   }
 }
 
+TEST(FullDatabase, TakesOneCommandUnlessThatWouldRefuse) {
+  const auto is_one_command = [](AdvisedCluster& cluster, const char* rule) {
+    return cluster.advice(rule, "s1").command.starts_with("etcd-monitor repair now");
+  };
+  AdvisedCluster cluster;
+  EXPECT_TRUE(is_one_command(cluster, "AlarmNospace"));
+  EXPECT_FALSE(is_one_command(cluster, "DatabaseSize"));
+  cluster.facts.space.is_nearly_full = true;
+  EXPECT_TRUE(is_one_command(cluster, "QuotaSteps"));
+  EXPECT_FALSE(is_one_command(cluster.down("s3"), "AlarmNospace"));
+}
+
 TEST(FullDatabase, GetsOnlyTheStepsThatAreLeft) {
   AdvisedCluster cluster;
+  // While a voter is down, the steps are separate commands.
+  cluster.down("s1");
   const auto left = [&cluster] {
     const auto command = cluster.advice("AlarmNospace", "s1").command;
     std::string steps = command.find(" compaction ") == std::string::npos ? "" : "compact ";
@@ -79,7 +94,7 @@ TEST(FullDatabase, GetsOnlyTheStepsThatAreLeft) {
   space = plan_for({100, 100, 100}, 100, Compaction::kComplete);
   EXPECT_EQ(left(), "all disarm");
   space = plan_for({100, 70, 100}, 100, Compaction::kComplete);
-  EXPECT_EQ(left(), "s1 s3 disarm");
+  EXPECT_EQ(left(), "s3 disarm");
   space = plan_for({70, 70, 70}, 70, Compaction::kComplete);
   EXPECT_EQ(left(), "disarm");
   // After the quota was raised, the same keys are still there.

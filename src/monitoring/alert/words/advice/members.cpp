@@ -105,12 +105,15 @@ Step repair_own_path(const AdvisedMember& member, const EtcdAccess& access) {
       test_port(address));
 }
 
-// The command prints its plan and asks before it changes anything. It has the ID, because the
-// replacement may have the same name when someone runs it again.
+// It prints its plan and asks before it changes anything. It has the ID, because the replacement
+// may have the same name when someone runs it again.
+model::Command give_up_command(const AdviceFacts& facts, const AdvisedMember& member) {
+  return {facts.run_by->rejoin.empty() ? Verb::kMemberReplace : Verb::kMemberRemove,
+          {to_hex(member.id)}};
+}
+
 Step replace_member(const AdviceCase& about, const AdvisedMember& member) {
   const auto rejoin = about.facts.run_by->rejoin;
-  const model::Command command{rejoin.empty() ? Verb::kMemberReplace : Verb::kMemberRemove,
-                               {to_hex(member.id)}};
   return own_step(
       fmt::format("Start the host of {}, and do not restart any other member. If the host is "
                   "permanently lost, {}",
@@ -119,15 +122,14 @@ Step replace_member(const AdviceCase& about, const AdvisedMember& member) {
                       ? fmt::format("remove the member with this command. {}", rejoin)
                       : "replace the member with this command, which also prints how to start etcd "
                         "on the new host. If its address is different, add `--peer-urls=URL`."),
-      {for_cluster(about, command)},
+      {for_cluster(about, give_up_command(about.facts, member))},
       fmt::format("the member list: {} leaves the cluster", member.name));
 }
 
 // etcd refuses a change of members while others are down.
 bool can_be_replaced(const AdviceFacts& facts, const AdvisedMember& member) {
-  return member.may_be_lost && facts.has_quorum == true && facts.voters > 2 &&
-         !member.peer_urls.empty() && member.voter && missing_voters_of(facts).size() == 1 &&
-         is_only_cluster(facts);
+  return facts.has_quorum == true && facts.voters > 2 && !member.peer_urls.empty() &&
+         member.voter && missing_voters_of(facts).size() == 1 && is_only_cluster(facts);
 }
 
 bool is_starting(const AdvisedMember* member) {
@@ -211,7 +213,8 @@ Step start_member(const AdviceCase& about, const AdvisedMember& member) {
                                name),
                    test_port(client_address(member)));
   }
-  if (can_be_replaced(about.facts, member)) return replace_member(about, member);
+  const bool is_replaceable = can_be_replaced(about.facts, member);
+  if (member.may_be_lost && is_replaceable) return replace_member(about, member);
   auto text = fmt::format("Start {}, and do not restart anything else.", name);
   switch (member.cause) {
     case Cause::kDns:
@@ -234,7 +237,32 @@ Step start_member(const AdviceCase& about, const AdvisedMember& member) {
     default:
       break;
   }
-  return if_etcd_does_not_start(about, start_etcd(about.facts, {&member}, std::move(text)));
+  auto step = start_etcd(about.facts, {&member}, std::move(text));
+  if (!member.stays_away || !is_replaceable) return if_etcd_does_not_start(about, std::move(step));
+  return with_fallback(about, std::move(step), "If the host is permanently lost",
+                       give_up_command(about.facts, member));
+}
+
+Step or_remove_displaced_voter(const AdviceCase& about, Step step) {
+  const auto& facts = about.facts;
+  const auto silent = members_that(
+      facts, [](const AdvisedMember& each) { return each.voter && !each.state.has_status(); });
+  if (facts.has_quorum != true || facts.protects_data() || silent.size() != 1) return step;
+  const auto& member = *silent.front();
+  const auto is_there = [own = client_address(member)](const AdvisedMember& server) {
+    const auto address = client_address(server);
+    return address.host == own.host && address.port == own.port;
+  };
+  if (std::ranges::none_of(facts.clusters, is_there)) return step;
+  // The configured endpoints may lead to the other cluster.
+  model::Command command{Verb::kMemberRemove, {to_hex(member.id)}};
+  for (const auto& each : facts.members)
+    if (each.voter && &each != &member) command.endpoints.push_back(each.url);
+  step.then = {fmt::format("If the host of {} was given to the other cluster on purpose, this one "
+                           "has lost a voter. To remove it",
+                           member.name),
+               {std::move(command)}};
+  return step;
 }
 
 Step look_at_hung_member(const AdviceCase& about, const AdvisedMember& member) {

@@ -5,6 +5,7 @@
 
 #include "alert/words/advice/steps.hpp"
 #include "base/printable_text.hpp"
+#include "distribution/installation.hpp"
 #include "model/peer_finding.hpp"
 #include "model/texts.hpp"
 
@@ -20,12 +21,12 @@ bool can_read_hosts(const AdviceCase& about) {
   return about.access.enter.empty();
 }
 
-model::Command check_hosts(const AdviceCase& about) {
+model::Command check_hosts(const AdviceCase& about, Verb verb = Verb::kCheckHosts) {
   const auto& own = about.access.invocations;
   const auto run_by = about.facts.run_by->name;
   const bool is_in_settings = own && (about.access.has_distribution || !own->has_one_cluster);
-  if (run_by.empty() || is_in_settings) return {Verb::kCheckHosts};
-  return {Verb::kCheckHosts, {model::flag("distribution", std::string(run_by))}};
+  if (run_by.empty() || is_in_settings) return {verb};
+  return {verb, {model::flag("distribution", std::string(run_by))}};
 }
 
 }  // namespace
@@ -38,7 +39,11 @@ bool is_only_cluster(const AdviceFacts& facts) {
 
 Step if_etcd_does_not_start(const AdviceCase& about, Step step) {
   if (!can_read_hosts(about)) return step;
-  return with_fallback(about, std::move(step), "If etcd does not come up", check_hosts(about));
+  // Without the monitor's settings, the command would not know of a loss of data.
+  const bool can_fix = distribution::is_inspected(*about.facts.run_by) &&
+                       !needs_endpoints(about.access, Verb::kCheckHostsFix);
+  return with_fallback(about, std::move(step), "If etcd does not come up",
+                       check_hosts(about, can_fix ? Verb::kCheckHostsFix : Verb::kCheckHosts));
 }
 
 Step copy_data_on_hosts(const AdviceCase& about, std::string text) {

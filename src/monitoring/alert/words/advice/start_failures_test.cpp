@@ -96,6 +96,26 @@ TEST(StartFailures, AreSuspectedOfMembersWhoseAddressesNeedALogin) {
               AllOf(StartsWith("Start the members that are stopped."), HasSubstr("check --hosts")));
 }
 
+TEST(StartFailures, NameTheVoterWhoseHostAnotherClusterHas) {
+  AdvisedCluster cluster;
+  cluster.facts.clusters = {cluster["s1"], cluster["s3"]};
+  EXPECT_EQ(cluster.advice("ClusterIdMismatch").then_command, "");
+  EXPECT_THAT(cluster.down("s3").advice("ClusterIdMismatch").then_command,
+              AllOf(HasSubstr("member remove "), Not(HasSubstr("10.0.0.3"))));
+  cluster.facts.has_quorum = false;
+  EXPECT_EQ(cluster.advice("ClusterIdMismatch").then_command, "");
+}
+
+TEST(StartFailures, NameTheReplacementOfAHostThatStaysAway) {
+  AdvisedCluster cluster;
+  auto& member = cluster.down("s3", Cause::kTimeout)["s3"];
+  EXPECT_THAT(cluster.advice("MemberUnreachable", "s3").then_command, HasSubstr("--hosts --fix"));
+  member.stays_away = true;
+  const auto step = cluster.advice("MemberUnreachable", "s3");
+  EXPECT_THAT(step.text, StartsWith("Start the host of s3"));
+  EXPECT_THAT(step.then_command, HasSubstr("member replace "));
+}
+
 TEST(StartFailures, DoNotRemoveAMemberWhileAnotherClusterAnswers) {
   AdvisedCluster cluster;
   cluster.facts.clusters.resize(2);

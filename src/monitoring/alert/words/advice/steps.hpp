@@ -112,6 +112,8 @@ Step compact_once(const AdviceCase& about);
 Step defragment_member(const AdviceCase& about);
 Step save_member_with_other_data(const AdviceCase& about);
 Step save_both_leaders(const AdviceCase& about);
+/// If another cluster answers at the address of one voter, adds how to remove that voter.
+Step or_remove_displaced_voter(const AdviceCase& about, Step step);
 Step save_each_cluster(const AdviceCase& about);
 Step make_backup(const AdviceCase& about);
 Step inspect_prefix(const AdviceCase& about);
