@@ -733,7 +733,8 @@ def two_hosts_are_gone_and_the_third_was_restarted(stage):
 def start_empty_and_write(stage, member):
     """The log no longer has the earlier start."""
     member.stop()
-    member.host.run(f"rm -r {DATA}/member; : >/var/log/etcd.log")
+    # The journal has whole seconds, so the start must not be in the same one as the backup.
+    member.host.run(f"rm -r {DATA}/member; : >/var/log/etcd.log; sleep 2")
     member.start()
     for number in range(3):
         require(lambda number=number: member.etcdctl("put", f"/stray/{number}", "write"), 60, "the empty cluster")

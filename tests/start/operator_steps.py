@@ -58,7 +58,8 @@ class Operator:
         if not os.environ.get("ETCDMON_FIX_BY_HAND"):
             print(output := self.fix(), flush=True)
             if "Nothing was changed." not in output:
-                assert not sentences and output.endswith("exit 0\n"), "--fix did not end the problem"
+                # Another cause may show afterwards, which the case then expects.
+                assert not sentences and re.search("(?m)^(Done|The steps have run)", output), "--fix has stopped"
                 return
             assert "needs a person" in output or "a loss of data" in output, "--fix has refused steps that need no person"
         self.follow_by_hand(findings, sentences)

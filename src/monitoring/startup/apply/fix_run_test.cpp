@@ -93,6 +93,11 @@ TEST(FixRun, ChangesNothingUnlessItCanDoAllOfAFix) {
       {[](ScriptedHosts& hosts) { hosts.failing = "true"; }, "No command runs as root on 10.0.0.3"},
       {[](ScriptedHosts& hosts) { hosts.file += hosts.file; }, "has to be edited by hand"},
       {[](ScriptedHosts& hosts) { hosts.facts.loss.emplace(); }, "a loss of data"},
+      {[](ScriptedHosts& hosts) {
+         for (const std::size_t site : {0U, 1U})
+           hosts.facts.sites[site].client.members.emplace_back(listed_member(4)).learner = true;
+       },
+       "Step 1 needs a person"},
       {[](ScriptedHosts& hosts) { hosts.facts.is_rolled_back = true; }, "a loss of data"},
       {[](ScriptedHosts& hosts) { hosts.facts.sites[2].report.default_place.reset(); },
        "Step 2 needs a person"},

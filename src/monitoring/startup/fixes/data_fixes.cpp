@@ -50,6 +50,7 @@ class JoinPlan {
 
   // The data of all goes first: members that run as another cluster would answer for the new ones.
   Steps steps_for(const Subjects& joining) {
+    make_room_for_learner(joining);
     for (const auto* const subject : joining)
       if (can_be_stopped(*subject)) add_set_aside(steps_, *subject);
     for (const auto* const subject : joining) join(*subject);
@@ -57,6 +58,18 @@ class JoinPlan {
   }
 
  private:
+  // A member joins as a learner.
+  void make_room_for_learner(const Subjects& joining) {
+    for (const auto& entry : members_) {
+      const auto is_own = [&](const Subject* each) { return entry_of(*each, members_) == &entry; };
+      if (!entry.learner || std::ranges::any_of(joining, is_own)) continue;
+      steps_.push_back(
+          {.text = fmt::format("Unless --max-learners is set, etcd allows only one learner. Decide "
+                               "whether to promote or remove {} first.",
+                               entry.name.empty() ? to_hex(entry.id) : entry.name)});
+    }
+  }
+
   void join(const Subject& subject) {
     const auto* const entry = entry_of(subject, members_);
     const bool is_expected = entry != nullptr && !has_started(entry) &&

@@ -404,7 +404,6 @@ Result<Exit> check_health(const CheckHealthOptions& options) {
     return usage_error("--host and --run-with need --hosts");
   if (options.fix && (!options.hosts || options.output.is_json()))
     return usage_error("--fix needs --hosts, and cannot be used with -o json");
-  if (options.yes && !options.fix) return usage_error("--yes needs --fix");
   if (options.hosts) {
     constexpr std::chrono::seconds kHostTimeout{45};
     Words hosts;

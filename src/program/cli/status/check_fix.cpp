@@ -101,6 +101,16 @@ class RealHosts final : public startup::FixedHosts {
   const startup::StartFacts& facts_;
 };
 
+// A finding may be about other members than the one that has to change.
+std::string names_in_steps(const std::vector<startup::FixStep>& steps) {
+  Words names;
+  for (const auto& step : steps) {
+    if (!step.about.name.empty() && std::ranges::count(names, step.about.name) == 0)
+      names.push_back(step.about.name);
+  }
+  return model::join_names(names);
+}
+
 void print_way_back(const std::vector<startup::FixStep>& begun) {
   if (begun.empty()) {
     fmt::print("Nothing was changed.\n");
@@ -129,7 +139,7 @@ Result<Exit> fix_members(const FixRequest& request, const startup::StartFacts& f
       plan->steps, [](const startup::FixStep& step) { return !step.file.empty(); });
   fmt::print("This command runs the {} above for {}.{}\n",
              hosts.steps == 1 ? "step" : fmt::format("{} steps", hosts.steps),
-             printable_line(model::join_names(plan->members)),
+             printable_line(names_in_steps(plan->steps)),
              edits_file ? " It keeps each edited file as .NAME.old-TIME in the same folder." : "");
   if (!request.hosts.yes && !is_confirmed("run them")) return Exit::kUsage;
   const Interrupt interrupt;

@@ -298,7 +298,7 @@ Result<Exit> fix_and_check(const FixRequest& request, const startup::StartFacts&
   }
   auto again = request.hosts;
   again.fixes = false;
-  fmt::print("\nThe steps have run, but not all is well yet.\n{}",
+  fmt::print("\nThe steps have run, but a problem remains.\n{}",
              hosts_text(request.cluster.name, now, after, again));
   return result;
 }
