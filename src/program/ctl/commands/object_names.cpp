@@ -228,16 +228,19 @@ Task<Result<bool>> find_object_without_flags(KeyLookup& lookup, ObjectNames name
   co_return true;
 }
 
-Task<Result<void>> choose_key_or_prefix(KeyLookup& lookup, recovery::KeyTarget& target) {
+// `prefers_prefix`: a list of deletions must not hide the other keys of a deletion.
+Task<Result<void>> choose_key_or_prefix(KeyLookup& lookup, bool prefers_prefix,
+                                        recovery::KeyTarget& target) {
   const auto is_key = co_await lookup.has_keys(etcd::KeyRange::one(target.word));
   if (!is_key) co_return is_key.error();
   auto longer = etcd::KeyRange::prefix(target.word);
   longer.key += '\0';
   const auto has_others = co_await lookup.has_keys(std::move(longer));
   if (!has_others) co_return has_others.error();
-  target.match = *is_key ? TargetMatch::kKey : TargetMatch::kPrefix;
+  const bool takes_key = *is_key && !(*has_others && prefers_prefix);
+  target.match = takes_key ? TargetMatch::kKey : TargetMatch::kPrefix;
   target.is_found = *is_key || *has_others;
-  if (*is_key && *has_others) {
+  if (takes_key && *has_others) {
     target.notes.push_back(
         fmt::format("{} is a key. Add --prefix to include the other keys that begin with it.",
                     go_quoted(target.word)));
@@ -247,7 +250,7 @@ Task<Result<void>> choose_key_or_prefix(KeyLookup& lookup, recovery::KeyTarget& 
 
 // `target`: has the argument, and kKey unless that is certainly a prefix.
 Task<Result<void>> resolve_target(KeyLookup& lookup, const FlagValues& flags, ObjectNames names,
-                                  recovery::KeyTarget& target) {
+                                  bool prefers_prefix, recovery::KeyTarget& target) {
   if (has_object_names(flags)) {
     const auto found = co_await find_object_with_flags(lookup, flags, std::move(names), target);
     if (!found) co_return found;
@@ -255,7 +258,7 @@ Task<Result<void>> resolve_target(KeyLookup& lookup, const FlagValues& flags, Ob
     const auto is_object = co_await find_object_without_flags(lookup, std::move(names), target);
     if (!is_object) co_return is_object.error();
     if (*is_object) co_return Result<void>{};
-    co_return co_await choose_key_or_prefix(lookup, target);
+    co_return co_await choose_key_or_prefix(lookup, prefers_prefix, target);
   }
   const auto is_found = co_await lookup.has_keys(target.keys().range);
   if (!is_found) co_return is_found.error();
@@ -350,11 +353,12 @@ Task<Parsed<recovery::KeyTarget>> find_target(CommandContext& context, std::stri
                                                own.starts_with(target.word) &&
                                                target.word.size() + 1 < own.size())
     target.ignored_prefix = std::move(own);
+  const bool prefers_prefix = command == "deletions";
   KeyLookup lookup(context, std::move(command), std::move(places));
   auto roots = lookup.roots_in_files();
   if (!roots) co_return tl::unexpected(failed(roots.error()));
   target.roots = *std::move(roots);
-  const auto found = co_await resolve_target(lookup, flags, names, target);
+  const auto found = co_await resolve_target(lookup, flags, names, prefers_prefix, target);
   if (!found) co_return tl::unexpected(failed(found.error()));
   co_return target;
 }
