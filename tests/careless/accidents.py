@@ -23,6 +23,7 @@ class Accident:
     monitor = False  # it needs a running monitor
     pages = False    # a monitor would open an incident
     recover = None   # a method that ends the problem without the product, as a colleague would
+    decision = None  # what only a person can decide, whatever the product does
     can_grow = True  # the cluster can gain a member after the accident
 
     def __init_subclass__(cls):
@@ -146,6 +147,7 @@ class FullDatabase(Accident):
 
 class FullOfKeys(FullDatabase):
     name = "full-of-keys"
+    decision = "which keys to delete, or whether to raise the quota"
 
     def key(self, number):
         return f"{self.writers.prefix}blob{number}"
@@ -213,6 +215,7 @@ class MajorityCameBackEmpty(Accident):
     """The member that is still stopped has the only copy of the data."""
 
     name = "majority-came-back-empty"
+    decision = "which copy of the data to keep"
     weight, members = 1, 3
     monitor, pages, can_grow = True, True, False
 

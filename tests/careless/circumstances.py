@@ -22,6 +22,7 @@ class Circumstance:
     name = None
     excludes = ()  # names of other circumstances
     ends_problem = False
+    decisions = {}  # by the name of an accident: what only a person can decide in this circumstance
 
     def __init_subclass__(cls):
         CIRCUMSTANCES.append(cls)
@@ -126,6 +127,7 @@ class Login(Circumstance):
 
 class Learner(Circumstance):
     name = "learner"
+    decisions = {"member-lost-disk": "whether to promote or remove the learner, since etcd allows only one"}
     excludes = ("restored-before",)
 
     def before_backups(self):
@@ -136,6 +138,7 @@ class RestoredBefore(Circumstance):
     """The revision has gone backwards, and the newest revision in the backups belongs to the abandoned history."""
 
     name = "restored-before"
+    decisions = dict.fromkeys(("cluster-lost", "bad-migration"), "which of two histories to restore")
 
     def before_backups(self):
         snapshot = Path("/tmp/earlier.db")
@@ -209,6 +212,7 @@ class AnotherCluster(Circumstance):
 
     def _lead_to(self, member):
         self.site.host.write("/etc/hosts", f"127.0.0.1 localhost\n{member.host.address} {self.NAME}\n")
+        self.site.network.name_ssh_server(self.NAME, member.host)
 
     def after_start(self):
         self.site.cluster["endpoints"] = [f"http://{self.NAME}:2379"]
@@ -278,6 +282,7 @@ class DiskWithSnapshots(Circumstance):
     """The disk is just below its floor. Hard links stand in for snapshots: deleting a backup does not free anything."""
 
     name = "disk-with-snapshots"
+    decisions = {"backup-overdue": "how to free the backup disk", "keys-deleted-and-compacted": "whether older values will do"}
     FLOOR = 10_000_000
 
     @staticmethod

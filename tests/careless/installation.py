@@ -122,13 +122,15 @@ class Installation(Deployment):
     def add_member(self, is_learner):
         number = len(self.members) + 1
         member = self.new_member(f"etcd{number}", 10 + number)
+        # Before 3.6, etcd allows only one learner.
+        joins_as_learner = not any(each.is_learner for each in self.members)
         # etcd refuses until all members have been connected for 5 s.
-        added = self.retry("cluster/member/add", peerURLs=[member.peer_url], isLearner=True)["member"]
+        added = self.retry("cluster/member/add", peerURLs=[member.peer_url], isLearner=joins_as_learner)["member"]
         self.members.append(member)
-        member.is_learner, member.flags = True, {"initial-cluster-state": "existing"}
+        member.is_learner, member.flags = joins_as_learner, {"initial-cluster-state": "existing"}
         member.start()
         self.wait_for_members()
-        if not is_learner:
+        if joins_as_learner and not is_learner:
             self.retry("cluster/member/promote", ID=added["ID"])
             member.is_learner = False
 

@@ -12,7 +12,7 @@ from harness.waiting import poll
 from careless.installation import HOME, PATIENCE
 from careless.reading import Step, asks_for_a_choice, needs_a_person, steps_in
 
-GOAL = 3         # pasted commands until the problem must have ended
+GOAL = 3         # commands that change something until the problem must have ended
 MOST_PASTES = 12
 MOST_LOOKS = 4
 # Adds --yes wherever a command's help lists it, also within `a && b`.
@@ -33,7 +33,8 @@ class CarelessOperator:
         self._hosts = [name for host in self._site.network.hosts for name in (host.name, host.address)]
         self._waiting, self._asides, self._undos, self._done = [], [], [], set()
         self.pasted = 0
-        self.ended_after = None  # pasted commands
+        self.changes = 0         # commands that change something, or try to
+        self.ended_after = None  # such commands
         self._looks, self._last_output = 0, ""
 
     @property
@@ -94,11 +95,12 @@ class CarelessOperator:
                 return said.returncode == 1 and any(step not in self._done for step in steps_in(said.stdout, self._hosts)[:1])
             poll(has_new_steps, 10 if self.pasted else PATIENCE)
             time.sleep(1)
+        self.changes += Step(command).changes
         return self.type(command)
 
     def _read(self, output, of_aside=False):
         """The steps of the newest output come first, and asides last. An aside leads further only to steps for a problem that lasts."""
-        if not of_aside and self.pasted <= GOAL and not asks_for_a_choice(self._last_output):
+        if not of_aside and self.changes <= GOAL and not asks_for_a_choice(self._last_output):
             self._last_output = output
         steps = [step for step in steps_in(output, self._hosts) if step not in self._done]
         self._undos += [step for step in steps if step.is_undo and step not in self._undos]
@@ -110,6 +112,7 @@ class CarelessOperator:
     def _paste(self, step):
         self._done.add(step)
         self.pasted += 1
+        self.changes += step.changes
         for _ in range(2 if self._site.repeats_commands else 1):
             for each in self._circumstances:
                 each.before_paste(self, step)
@@ -117,8 +120,8 @@ class CarelessOperator:
 
     def _check_end(self):
         if self.ended_after is None and self._accident.has_ended():
-            self.ended_after = self.pasted
-            self.note(f"The problem has ended, after {self.pasted} pasted commands.")
+            self.ended_after = self.changes
+            self.note(f"The problem has ended, after {self.changes} commands that change something.")
 
     def _execute(self, host, step, directory, with_yes):
         if step.settings:

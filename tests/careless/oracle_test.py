@@ -115,13 +115,19 @@ class Draws(unittest.TestCase):
         self.assertEqual({len(draw.circumstances) for draw in draws}, {2, 3})
         self.assertEqual([Draw.of(str(draw)) for draw in draws], draws)
 
-    def test_known_dead_ends(self):
-        for draw, has_ended, is_known in [("member-lost-disk+login", True, True), ("member-lost-disk+login", False, False),
-                                          ("member-stopped+another-cluster", False, True), ("member-stopped+login", False, False),
-                                          ("keys-deleted-and-compacted+disk-with-snapshots", False, False),
-                                          ("cluster-lost+another-cluster+disk-with-snapshots", False, False)]:
-            with self.subTest(draw, has_ended=has_ended):
-                self.assertEqual(Draw.of(draw).is_known_dead_end(has_ended), is_known)
+    def test_decisions(self):
+        for draw, has_decision in [("member-lost-disk+login", False), ("member-lost-disk+learner", True), ("member-stopped+learner", False),
+                                   ("full-of-keys+login", True), ("cluster-lost+restored-before", True), ("keys-deleted+restored-before", False)]:
+            with self.subTest(draw):
+                self.assertEqual(Draw.of(draw).decision is not None, has_decision)
+
+    def test_only_commands_that_change_something_count(self):
+        ctl = "etcd-monitor ctl --config=/c"
+        for command, changes in [("etcd-monitor check --hosts", 0), ("etcd-monitor check --hosts --fix", 1), (f"{ctl} deletions /a/", 0),
+                                 (f"{ctl} compaction 5 &&\n{ctl} defrag &&\n{ctl} alarm disarm", 3),
+                                 ("systemctl daemon-reload; systemctl restart etcd", 1), ("restore/restore.sh", 1)]:
+            with self.subTest(command):
+                self.assertEqual(Step(command).changes, changes)
 
 
 if __name__ == "__main__":

@@ -17,8 +17,6 @@ from careless.writers import Writers
 from harness import Receiver
 
 ERROR = "error"
-KNOWN_DEAD_ENDS = ({"member-lost-disk", "learner"}, {"member-stopped", "another-cluster"},
-                   {"keys-deleted", "key-equals-prefix", "no-slashes"})
 
 
 @dataclass(frozen=True)
@@ -29,10 +27,10 @@ class Draw:
     def __str__(self):
         return "+".join(each.name for each in (self.accident, *self.circumstances))
 
-    def is_known_dead_end(self, has_ended):
-        """README.md lists them. The steps for a lost disk are too many, but must work."""
-        names = set(str(self).split("+"))
-        return ("member-lost-disk" in names and has_ended) or any(each <= names for each in KNOWN_DEAD_ENDS)
+    @property
+    def decision(self):
+        """What only a person can decide, or None."""
+        return next(filter(None, [self.accident.decision, *(each.decisions.get(self.accident.name) for each in self.circumstances)]), None)
 
     @staticmethod
     def of(seed):

@@ -17,6 +17,11 @@ UNDO = re.compile(r"\bundo|\broll(?:s|ing)?[ -]?back|\breturn to the old", re.I)
 CHOICE = re.compile(r"\b(?:choose|decide)\b|\bspecify (?:the one|which)\b|\bwhich\b[^.]* (?:you want|you need|no longer needed)\b", re.I)
 ERRAND = re.compile(r"\b(?:free|add) (?:some |more |up )?(?:disk )?space (?:on|there)\b|\benlarge\b|\bnot enough (?:disk )?space\b|"
                     r"(?-i:\breplace [A-Z]{2,}\b)", re.I)
+# Whatever is not known to only read counts as a change.
+ONLY_READS = re.compile(r"etcd-monitor (?:status|explain|check(?!.*--fix)|incident (?:show|list)|alerts|rules|history|repair (?:list|plan)|member list|"
+                        r"backup (?:list|restore-plan|verify)|.*--dry-run|"
+                        r"ctl (?:--\S+ )*(?:deletions|du|get|diff|history|top-keys|endpoint|alarm list|member list|snapshot))|"
+                        r"(?:journalctl|systemctl (?:status|daemon-reload)|df|du|ls|cat|find|lsblk|echo|export|read|cd)\b")
 
 
 @dataclass(frozen=True)
@@ -31,6 +36,12 @@ class Step:
     is_aside: bool = field(default=False, compare=False)  # within a sentence, such as a pointer to more details
     introduction: str = field(default="", compare=False)
     offer: str = field(default="", compare=False)  # the whole output that printed it
+
+    @property
+    def changes(self):
+        """How many of its commands change something."""
+        parts = [part.strip("() ") for part in re.split(r"&&|;|\n", self.command)]
+        return sum(1 for part in parts if part and not ONLY_READS.match(part)) if self.command else 1
 
     def __str__(self):
         if self.settings:
@@ -92,6 +103,9 @@ def _instructions(line):
 def steps_in(output, hosts=()):
     """In the order in which they are printed. `hosts` are the names and addresses that the operator can log in to."""
     steps, lines, introduction = [], output.splitlines(), ""
+    # A command that shows its progress has carried out the plan above that.
+    if progress := next((number for number, line in enumerate(lines) if line.startswith("[1/")), None):
+        del lines[:progress]
 
     def add(introduction, command="", **more):
         if not PLACEHOLDER.search(command):

@@ -29,7 +29,6 @@ from collections import Counter  # noqa: E402
 from concurrent.futures import ThreadPoolExecutor  # noqa: E402
 from pathlib import Path  # noqa: E402
 
-from careless.oracle import DEAD_END  # noqa: E402
 from careless.play import ERROR, GOAL, Draw, play  # noqa: E402
 from harness import ROOT, etcds  # noqa: E402
 from harness.hosts import crashes  # noqa: E402
@@ -72,8 +71,8 @@ def parse_arguments():
     return options
 
 
-def is_over_in_time(result):
-    return result["ended_after"] is not None and result["ended_after"] <= GOAL
+def is_over_in_time(result, goal=GOAL):
+    return result["ended_after"] is not None and result["ended_after"] <= goal
 
 
 def play_in_namespaces(seed, options):
@@ -91,10 +90,6 @@ def play_in_namespaces(seed, options):
     result = json.loads(found[1]) if found else {"violations": [(ERROR, "the seed did not finish")], "ended_after": None}
     result["violations"] += [("crash", each) for each in crashes.in_log(text)]
     ending = "not over" if result["ended_after"] is None else f"over after {result['ended_after']}"
-    if options.draws[seed].is_known_dead_end(has_ended=result["ended_after"] is not None):
-        others = [each for each in result["violations"] if each[0] != DEAD_END]
-        ending += ", a known dead end" if others != result["violations"] else ""
-        result["violations"] = others
     if result.get("is_left_to_a_person") and not is_over_in_time(result):
         ending += ", left to a person"
     lines = [f"{'FAILED' if result['violations'] else 'ok':6} {seed if seed.isdigit() else '':>7} {options.draws[seed]}: {ending} "
@@ -105,14 +100,17 @@ def play_in_namespaces(seed, options):
 
 def print_summary(draws, results):
     # An accident that ended without the operator says nothing about the product's steps.
-    counted = [(draw.accident.name, is_over_in_time(result))
+    counted = [((draw.accident.name, draw.decision or ""), result)
                for draw, result in zip(draws, results) if not any(each.ends_problem for each in draw.circumstances)]
-    played, over = Counter(name for name, _ in counted), Counter(name for name, is_over in counted if is_over)
-    print()
-    for name in sorted(played):
-        print(f"{name:28}{over[name]:3} of {played[name]}")
-    if counted:
-        print(f"Over after {GOAL} pasted commands: {over.total()} of {len(counted)} accidents, {over.total() / len(counted):.0%} (goal: 95%).")
+    print(f"\n{'':28}played  over after 1  after {GOAL}  a person decides")
+    for name, decision in sorted({kind for kind, _ in counted}):
+        own = [result for kind, result in counted if kind == (name, decision)]
+        over = [sum(is_over_in_time(result, goal) for result in own) for goal in (1, GOAL)]
+        print(f"{name:28}{len(own):6}{over[0]:14}{over[1]:9}  {decision}".rstrip())
+    plain = [result for (_, decision), result in counted if not decision]
+    for goal, share in ((1, 80), (GOAL, 95)) if plain else ():
+        over = sum(is_over_in_time(result, goal) for result in plain)
+        print(f"Without a decision, over after {goal}: {over} of {len(plain)} accidents, {over / len(plain):.0%} (goal: {share}%).")
     kinds = Counter(kind for result in results for kind in {kind for kind, _ in result["violations"]})
     print(f"careless: {len(results)} seeds; " + (", ".join(f"{kind}: {count}" for kind, count in sorted(kinds.items())) or "nothing was lost"))
 

@@ -231,8 +231,7 @@ def incident(stage, reader):
     third.host.run("chown -R root: /var/lib/etcd/member")
     third.start()
     fix = reader.show("member-does-not-start.md", eventually(f"etcd-monitor check --hosts --config={CONFIG}", "(?s)2 of 3.*chown", exit=1))
-    for command in re.findall(r"\d\. On etcd3: .*\n +(.+)", fix):
-        third.host.run(command)
+    reader.type(Command(re.search(r"etcd-monitor check --hosts --fix.*", fix)[0], answers="y", prints="Done. prod: 3 of 3"))
     reader.type(eventually("etcd-monitor status", "Healthy"))
     reader.show("routing.md", "etcd-monitor silence add HighLatency --cluster=prod --for=2h --comment='load test'", "etcd-monitor silence list")
     reader.show("dashboard.md", "etcd-monitor report --from=7d --file=week.html")

@@ -61,6 +61,10 @@ class Network:
             (self.folder / "ssh" / name).symlink_to(host.folder / "files")
             self._ssh_servers[name] = host
 
+    def name_ssh_server(self, name, host):
+        """The stand-in for ssh does not resolve names."""
+        self._ssh_servers[name] = host
+
     def install_ssh(self, hosts):
         def run_remotely(call, name, command):
             if name not in self._ssh_servers:
