@@ -112,13 +112,13 @@ void add_demo_benchmark(app::Settings& settings) {
   auto& benchmark = settings.benchmark;
   if (benchmark.interval != std::chrono::milliseconds(0)) return;
   benchmark.interval = std::chrono::hours(24);
-  benchmark.duration = std::chrono::seconds(30);
-  benchmark.rate = 20;
+  benchmark.duration = std::chrono::seconds(15);
+  benchmark.rate = 50;
   alert::RuleSettings rule;
   rule.alert = "WriteRateHigh";
-  rule.expr = "max(rate(etcd_mvcc_put_total[10s])) > 50";
+  rule.expr = "max(rate(etcd_mvcc_put_total[10s])) > 80";
   rule.labels = {{"severity", "info"}};
-  rule.annotations = {{"summary", "The cluster receives more than 50 writes per second"},
+  rule.annotations = {{"summary", "The cluster receives more than 80 writes per second"},
                       {"description", "An example of a custom rule. `demo storm` triggers it."}};
   settings.alerts.rules.push_back(std::move(rule));
 }
