@@ -25,7 +25,7 @@ using model::NotifiedAlert;
 constexpr std::size_t kMaxSummary = 500;
 constexpr std::size_t kMaxStep = 400;
 constexpr std::size_t kMaxCommand = 1'500;
-constexpr std::size_t kMaxName = 100;  // of a host, or of what a command changes
+constexpr std::size_t kMaxName = 100;
 constexpr std::size_t kMaxLink = 500;
 constexpr std::size_t kMaxDetail = 600;
 constexpr std::size_t kMaxListed = 5;
@@ -171,7 +171,7 @@ std::string rules_of(const NotifiedIncident& incident) {
 model::Advice shortened(model::Advice next) {
   next.text = truncated(std::move(next.text), kMaxStep);
   next.host = truncated(std::move(next.host), kMaxName);
-  next.touches = truncated(std::move(next.touches), kMaxName);
+  next.touches = truncated(std::move(next.touches), kMaxStep);
   // Part of a command could do something else.
   if (next.command.size() > kMaxCommand) next.command.clear();
   next.where = truncated(std::move(next.where), kMaxStep);

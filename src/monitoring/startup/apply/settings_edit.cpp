@@ -77,6 +77,8 @@ class MemberSettings {
       return {};
     }
     const auto& [entry, value] = found.front();
+    // The member has not been restarted since someone changed it.
+    if (unquoted(value) == change.value) return {};
     // It may be built from variables, or continue on another line.
     if (value.data() == nullptr || unquoted(value) != change.now)
       return unsure(fmt::format("the value of {} is not written out", change.name));

@@ -42,6 +42,7 @@ TEST(SettingsEdit, ChangesOnlyTheSettingOrSaysWhyNot) {
       {set_state(kFlag), "ExecStart=etcd --initial-cluster a=b\n",
        "ExecStart=etcd --initial-cluster-state=existing --initial-cluster a=b\n"},
       {set_state(kYaml, "new"), "name: a\ninitial-cluster-state: 'new' # x\n", "name: a\ninitial-cluster-state: existing # x\n"},
+      {set_state(kFlag, "new"), "etcd --initial-cluster-state=existing\n", "etcd --initial-cluster-state=existing\n"},
       {set_state(kYaml), "name: a\n", "name: a\ninitial-cluster-state: existing\n"},
       {drop, "DAEMON_ARGS=\"--x-y --x=1 --z\"\n", "DAEMON_ARGS=\"--x-y  --z\"\n"},
       {drop, "etcd \\\n  --x \\\n  --y\n", "etcd \\\n  --y\n"},
