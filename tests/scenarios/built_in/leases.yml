@@ -25,3 +25,18 @@ tests:
       - {series: 'etcd_debugging_lease_renewed_total{instance="infra1"}', values: '0x20'}
     alert_rule_test:
       - {eval_time: 12m, alertname: LeasesExpired}
+
+  - name: clients do not come back after an outage
+    interval: 1m
+    input_series:
+      - {series: 'up{instance="infra1"}', values: '1x9 0 1x14'}
+      - {series: 'etcd_debugging_lease_renewed_total{instance="infra1"}', values: '0+12x9 108x7 120+12x7'}
+      - {series: 'etcd_debugging_mvcc_watcher_total{instance="infra1"}', values: '2x9 0x7 2x7'}
+    alert_rule_test:
+      - {eval_time: 11m, alertname: ClientsMissing}
+      - eval_time: 16m
+        alertname: ClientsMissing
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations: {summary: 'Clients of test have not come back after the outage: renewals of leases fell from 12 to 0 a minute; watches fell from 2 to 0.'}
+      - {eval_time: 22m, alertname: ClientsMissing}

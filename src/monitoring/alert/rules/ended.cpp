@@ -89,6 +89,8 @@ std::string ended_text(const RuleInput& input, const model::Alert& alert, const 
   const auto* const rule = find_rule(alert.rule);
   if (rule == nullptr)
     return fmt::format("A problem with {} is resolved. It lasted {}.", alert.cluster, duration);
+  if (const auto reported_text = rule->ended.reported_text; reported_text != nullptr)
+    if (auto text = reported_text(input); !text.empty()) return text;
   // The name of a new member becomes known only when it starts. A certificate is named by its
   // member and its use.
   const auto needs = rule->ended.needs;

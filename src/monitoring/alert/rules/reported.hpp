@@ -15,6 +15,8 @@ inline constexpr std::string_view kBackupsUnencrypted = "BackupsUnencrypted";
 inline constexpr std::string_view kBackupsUnverified = "BackupsUnverified";
 inline constexpr std::string_view kChangeLogShort = "ChangeLogShort";
 inline constexpr std::string_view kChangeLogStalled = "ChangeLogStalled";
+/// At most one finding. If its value is 0, it only says how the problem has ended.
+inline constexpr std::string_view kClientsMissing = "ClientsMissing";
 /// The judgement finds the loss. The reported finding has only the next step.
 inline constexpr std::string_view kDataLost = "DataLost";
 /// Its subject is the objective: "availability" or "read latency".

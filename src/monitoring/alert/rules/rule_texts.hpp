@@ -12,6 +12,8 @@
 
 namespace etcdmon::alert {
 
+struct RuleInput;
+
 /// Headlines whose texts are in words/headline/. Of several problems, the one with the first
 /// kind here leads the status of a cluster. From kFollowersApart on, failing requests come first.
 enum class HeadlineKind : std::uint8_t {
@@ -72,6 +74,8 @@ struct Ended {
   std::string_view text{};
   /// The words for {subject}, if the subject of the alert is no name.
   std::string (*describe_subject)(std::string_view subject) = nullptr;
+  /// Replaces `text` if whoever reported the problem knows how it has ended; empty: it does not.
+  std::string (*reported_text)(const RuleInput& input) = nullptr;
 };
 
 /// The metric whose chart shows what a rule measures.

@@ -111,6 +111,11 @@ std::unique_ptr<prefixes::WriteSampler> make_write_sampler(const Insight::Parts&
               monitor->add_expired_leases(std::llround(expiry.expired), expiry.from.wall);
             monitor->set_findings(alert::kLeasesExpired, {std::move(finding)});
           },
+      .on_missing_clients =
+          [&clusters](const std::string& cluster, const std::optional<alert::Finding>& finding) {
+            if (auto* const monitor = clusters.find(cluster); monitor != nullptr && finding)
+              monitor->set_findings(alert::kClientsMissing, {*finding});
+          },
       .logger = parts.logger});
 }
 

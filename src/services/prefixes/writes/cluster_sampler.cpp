@@ -193,6 +193,8 @@ void ClusterSampler::add(const model::ClusterView& view) {
   const auto now = view.observation.at;
   if (now.steady - maintained_at_ >= kMaintainEvery) maintain(view);
   follow_leases(view);
+  if (auto& missing = clients_.missing; missing.add(view, log_.recent()))
+    parts_.on_missing_clients(cluster_, missing.finding());
   if (!parts_.settings.samples_writes()) return;
   evidence_.add(view);
   const auto [member, obstacle] = choose_sampled_member(view, source_.member);
@@ -211,9 +213,11 @@ void ClusterSampler::follow_leases(const model::ClusterView& view) {
   auto& keys = clients_.expired_keys;
   leases.add(view.observation, view.assessment);
   if (is_busy_) return;
-  if (const auto expiry = leases.take_ended())
+  if (const auto expiry = leases.take_ended()) {
+    clients_.missing.note_expired_keys(keys.describe(expiry->expired));
     parts_.on_lease_expiry(cluster_, *expiry,
                            describe_expiry(*expiry, std::exchange(keys, {}), cluster_));
+  }
   const auto revisions = leases.take_revisions();
   if (!revisions || !parts_.settings.samples_writes()) return;
   const auto* const member = choose_sampled_member(view, source_.member).facts;

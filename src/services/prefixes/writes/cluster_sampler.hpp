@@ -11,6 +11,7 @@
 #include "etcd/cluster_connection.hpp"
 #include "model/cluster_view.hpp"
 #include "prefixes/clients/expired_keys.hpp"
+#include "prefixes/clients/missing_clients.hpp"
 #include "prefixes/clients/read_rise.hpp"
 #include "prefixes/writes/byte_check.hpp"
 #include "prefixes/writes/read_budget.hpp"
@@ -94,6 +95,7 @@ class ClusterSampler {
     ReadRise reads{};
     LeaseExpiries leases{};
     ExpiredKeys expired_keys{};  ///< of the present expiry
+    MissingClients missing{};
   };
 
   Task<> restore();

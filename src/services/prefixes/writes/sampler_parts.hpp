@@ -48,6 +48,9 @@ struct SamplerParts {
   /// Receives each expiry once, with its finding for the rule LeasesExpired.
   std::function<void(const std::string& cluster, const LeaseExpiry&, alert::Finding)>
       on_lease_expiry{};
+  /// Receives MissingClients::finding() when it changes.
+  std::function<void(const std::string& cluster, const std::optional<alert::Finding>&)>
+      on_missing_clients{};
   Logger logger;
 };
 

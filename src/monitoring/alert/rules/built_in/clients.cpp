@@ -28,6 +28,16 @@ void say_expired_share(const Breach& breach, Finding& out) {
   out.detail = expiry->detail;
 }
 
+void missing_clients(const RuleInput& input, std::vector<Finding>& findings) {
+  for (const auto& finding : input.reported_for(kClientsMissing))
+    if (finding.value != 0) findings.push_back(finding);
+}
+
+std::string last_word_on_clients(const RuleInput& input) {
+  const auto reported = input.reported_for(kClientsMissing);
+  return reported.empty() || reported.front().value != 0 ? "" : reported.front().summary;
+}
+
 // A small rise is only a notice in the status, and an event.
 void many_rejections(const RuleInput& input, std::vector<Finding>& findings) {
   for (const auto& verdict : input.assessment.verdicts) {
@@ -57,6 +67,26 @@ std::vector<Rule> client_rules() {
        .next = {Procedure::kFindStoppedClients},
        .chart = only(model::Metric::kWatchers),
        .relations = {.cause = CauseKind::kLoad},
+       .gap = Gap::kHistory},
+      {.name = kClientsMissing,
+       .help = "Regular clients have not come back after an outage or a restore.",
+       .tuning = after(0s, 0s),
+       .find = &missing_clients,
+       .scope = Scope::kCluster,
+       .meaning =
+           {.headline = "Clients have not come back.",
+            .level = model::Impact::kSomeFail,
+            .impact = "The cluster has worked since {since}, but some applications may not.",
+            .past = {"Clients were missing.",
+                     "The cluster worked, but some applications did not use it for {lasted}."}},
+       .ended = {.needs = Condition::kClusterWorks,
+                 .text = "The missing clients of {cluster} are no longer reported. This does not "
+                         "mean that they are back.",
+                 .reported_text = &last_word_on_clients},
+       .next = without_command("Restart the applications that use etcd and have not come back. "
+                               "After a restore, those that log in to etcd hang until then."),
+       .chart = only(model::Metric::kWatchers),
+       .relations = {.cause = kNoCause},
        .gap = Gap::kHistory},
       {.name = "RequestsRejected",
        .help =

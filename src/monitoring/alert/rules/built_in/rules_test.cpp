@@ -236,6 +236,16 @@ const std::vector<Case> kHealth = {
        s.reported["KeysDeleted"] = {{.summary = "50 keys were deleted from prod.", .value = 50}};
      },
      kWarn, 1s},
+    {"ClientsStayAway", "ClientsMissing",
+     [](Scene& s) {
+       s.reported["ClientsMissing"] = {{.summary = "Clients of prod are missing.", .value = 1}};
+     },
+     kWarn, 1s},
+    {"ClientsAreBack", "ClientsMissing",
+     [](Scene& s) {
+       s.reported["ClientsMissing"] = {{.summary = "Clients of prod are back.", .value = 0}};
+     },
+     kSilent},
     {"MostLeasesExpire", "LeasesExpired",
      [](Scene& s) {
        s.reported["LeasesExpired"] = {{.summary = "30 of 40 leases expired in prod.", .value = 75}};

@@ -495,7 +495,8 @@ Step restart_clients(const AdviceCase& about) {
   if (about.facts.loss.recovery) return recover_data(about);
   return {.instruction =
               "Restart the clients that watch or cache keys, such as Kubernetes API servers: they "
-              "are waiting for revisions that will be reused with different contents. If newer "
+              "are waiting for revisions that will be reused with different contents. If etcd has "
+              "a login, restart all clients. If newer "
               "data exists in a backup or on the disk of a member, save it before it is deleted."};
 }
 

@@ -10,6 +10,7 @@
 #include "app/evaluator.hpp"
 #include "cli/alerts/scenario/simulated_cluster.hpp"
 #include "prefixes/clients/expired_keys.hpp"
+#include "prefixes/clients/missing_clients.hpp"
 #include "promql/series_notation.hpp"
 #include "recovery/notices/recovery.hpp"
 
@@ -115,6 +116,7 @@ std::vector<Difference> run_built_in(const alert::scenario::Test& test,
   recovery::KeyCounts counts;
   recovery::DeletionLog log;
   prefixes::LeaseExpiries leases;
+  prefixes::MissingClients clients;
   alert::FindingsByRule reported;
   auto next = cases.begin();
   for (promql::Millis at = 0; next != cases.end(); at += evaluation_interval) {
@@ -125,6 +127,9 @@ std::vector<Difference> run_built_in(const alert::scenario::Test& test,
     if (const auto expiry = leases.take_ended())
       reported[std::string(alert::kLeasesExpired)] = {
           describe_expiry(*expiry, {}, view->observation.cluster)};
+    if (clients.add(*view, {}))
+      reported[std::string(alert::kClientsMissing)] = {
+          clients.finding().value_or(alert::Finding{})};
     auto reports = *input.reports;
     reports.findings = reported;
     input.reports = std::make_shared<const evaluation::Reports>(std::move(reports));
