@@ -95,6 +95,8 @@ inline constexpr std::string_view kStall = "stall";
 inline constexpr std::string_view kSlowLinks = "slow";
 inline constexpr std::string_view kCut = "cut";
 inline constexpr std::string_view kMonitorLink = "monitor";
+/// Of kChange: the script of a restore has stopped all members.
+inline constexpr std::string_view kRestore = "restore";
 /// Of kLoad.
 inline constexpr std::string_view kConnections = "connections";
 /// Of kMemberDown. Without one of these, members just stopped responding.

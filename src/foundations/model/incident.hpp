@@ -61,6 +61,10 @@ struct IncidentAnalysis {
   std::optional<WallTime> cause_since{};
   std::optional<WallTime> cause_until{};
 
+  /// The cluster worked until the script of a restore stopped it.
+  bool is_restore() const {
+    return cause.kind == CauseKind::kChange && cause.culprit == culprits::kRestore;
+  }
   bool operator==(const IncidentAnalysis&) const = default;
 };
 

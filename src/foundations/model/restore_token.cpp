@@ -50,12 +50,13 @@ std::optional<ClusterId> initial_cluster_id(std::span<const MemberId> members) {
   return id_from_hash_of<ClusterId>(bytes);
 }
 
-bool was_restored_by_plan(const MemberEntry& member, WallTime now) {
+std::optional<WallTime> restore_planned_at(const MemberEntry& member, WallTime now) {
   using namespace std::chrono_literals;
   // The plan may have been made on a machine whose clock is ahead.
   for (WallTime time = now + 5min; time > now - 6h; time -= 1s)
-    if (initial_member_id(member, restore_token(time)) == member.id) return true;
-  return false;
+    if (initial_member_id(member, restore_token(time)) == member.id)
+      return std::chrono::floor<std::chrono::seconds>(time);
+  return std::nullopt;
 }
 
 }  // namespace etcdmon::model

@@ -20,8 +20,11 @@ std::string restore_token(WallTime planned_at);
 std::optional<MemberId> initial_member_id(const MemberEntry& member, std::string_view token);
 std::optional<ClusterId> initial_cluster_id(std::span<const MemberId> members);
 
-/// Whether the member's ID comes from a restore that this program planned in the last six hours.
-/// It tries the token of each second, which takes some ten milliseconds.
-bool was_restored_by_plan(const MemberEntry& member, WallTime now);
+/// When this program planned the restore from which the member has its ID; nullopt: not in the last
+/// six hours. It tries the token of each second, which takes some ten milliseconds.
+std::optional<WallTime> restore_planned_at(const MemberEntry& member, WallTime now);
+inline bool was_restored_by_plan(const MemberEntry& member, WallTime now) {
+  return restore_planned_at(member, now).has_value();
+}
 
 }  // namespace etcdmon::model

@@ -17,6 +17,7 @@ void IncidentList::put(IncidentRecord record, WallTime now) {
       auto& analysis = incident.analysis ? *incident.analysis : incident.analysis.emplace();
       analysis.ended_by = before->ended_by;
       analysis.budget = before->budget;
+      if (before->is_restore()) analysis.cause = before->cause;
     }
     if (record == *known) return;
   }
@@ -59,6 +60,7 @@ void IncidentList::set_outcome(std::string_view id, IncidentOutcome outcome) {
   auto analysis = known.value_or(model::IncidentAnalysis{});
   analysis.ended_by = std::move(outcome.ended_by);
   analysis.budget = outcome.budget;
+  if (outcome.restore) analysis.cause = *std::move(outcome.restore);
   if (known == analysis) return;
   known = std::move(analysis);
   note_change(found->first);

@@ -21,6 +21,7 @@ namespace etcdmon::alert {
 struct IncidentOutcome {
   std::string ended_by{};
   std::optional<model::ErrorBudget> budget{};
+  std::optional<model::Diagnosis> restore{};  ///< the cause, which shows only afterwards
 };
 
 /// Keeps what the evaluations have decided, and what is added to it later.

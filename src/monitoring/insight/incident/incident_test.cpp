@@ -3,6 +3,7 @@
 
 #include "insight/incident/timeline.hpp"
 #include "insight/incident/times.hpp"
+#include "model/restore_token.hpp"
 #include "store/alert_history.hpp"
 
 namespace etcdmon::insight {
@@ -67,6 +68,23 @@ TEST(IncidentEnd, IsTheLastChangeBeforeIt) {
   EXPECT_EQ(find_end(incident, {event(10min, "member_up", "m2", "m2 answers again.")}), "");
   incident.effect.since = kOutageBegan + 20min - 10s;
   EXPECT_EQ(find_end(incident, {up}), "") << "it happened before the problem";
+}
+
+TEST(IncidentCause, IsARestoreThatWasPlannedBeforeTheOutage) {
+  auto incident = quorum_lost();
+  incident.began_at = kOutageBegan;
+  incident.outages = model::Outages{.ended = {{kOutageBegan, kOutageBegan + 15s}}};
+  const auto is_restore = [&incident](Duration planned, Duration restored) {
+    model::MemberEntry member{.peer_urls = {"http://10.0.0.1:2380"}};
+    member.id =
+        model::initial_member_id(member, model::restore_token(kOutageBegan + planned)).value();
+    return find_planned_restore(incident, {event(restored, "cluster_restored", "", "")},
+                                std::array{member})
+        .has_value();
+  };
+  EXPECT_TRUE(is_restore(-1min, 16s));
+  EXPECT_FALSE(is_restore(5s, 16s)) << "the cluster was down before";
+  EXPECT_FALSE(is_restore(-9min, -5min)) << "an earlier restore";
 }
 
 std::vector<std::string> lines_of(const model::Incident& incident, const IncidentLogs& logs) {

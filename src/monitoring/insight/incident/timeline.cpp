@@ -13,6 +13,7 @@
 #include "alert/words/headline/headline.hpp"
 #include "base/units.hpp"
 #include "insight/incident/deliveries.hpp"
+#include "model/restore_token.hpp"
 
 namespace etcdmon::insight {
 
@@ -221,6 +222,26 @@ std::string find_end(const model::Incident& incident,
   const auto later = std::chrono::round<std::chrono::seconds>(election->at - last->at);
   if (later < std::chrono::seconds(1)) return fmt::format("{} Then {}", last->text, elected());
   return fmt::format("{} {} later {}", last->text, human_duration(later), elected());
+}
+
+std::optional<model::Diagnosis> find_planned_restore(
+    const model::Incident& incident, const std::vector<store::EventLogEntry>& events,
+    std::span<const model::MemberEntry> members) {
+  constexpr std::chrono::seconds kNoticedWithin{30};
+  const auto& outages = incident.outages;
+  if (!outages || outages->ended.empty() || members.empty()) return std::nullopt;
+  const auto& [since, until] = outages->ended.front();
+  const auto is_its_end = [from = since, to = until + kNoticedWithin](const auto& event) {
+    return event.type == "cluster_restored" && from <= event.at && event.at <= to;
+  };
+  if (std::ranges::none_of(events, is_its_end)) return std::nullopt;
+  const auto planned_at = model::restore_planned_at(members.front(), until);
+  if (!planned_at || *planned_at > incident.began_at.value_or(incident.started_at))
+    return std::nullopt;
+  return model::Diagnosis{.kind = model::CauseKind::kChange,
+                          .text = "The members were stopped for a restore.",
+                          .certainty = model::Certainty::kLikely,
+                          .culprit = std::string(model::culprits::kRestore)};
 }
 
 }  // namespace etcdmon::insight

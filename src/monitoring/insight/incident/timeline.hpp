@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -11,6 +12,7 @@
 #include "base/clock.hpp"
 #include "model/alert.hpp"
 #include "model/incident.hpp"
+#include "model/member.hpp"
 #include "store/history/events.hpp"
 #include "store/outbox.hpp"
 
@@ -69,5 +71,11 @@ std::vector<FirstNotice> first_notices(const model::Incident& incident,
 /// end.
 std::string find_end(const model::Incident& incident,
                      const std::vector<store::EventLogEntry>& events);
+
+/// The cause of an outage that began after a restore was planned, and ended with that restore.
+/// `members`: those of the cluster after the incident. nullopt: it was another incident.
+std::optional<model::Diagnosis> find_planned_restore(
+    const model::Incident& incident, const std::vector<store::EventLogEntry>& events,
+    std::span<const model::MemberEntry> members);
 
 }  // namespace etcdmon::insight

@@ -83,8 +83,7 @@ Section objectives_section(const Report& report) {
           "the monitor's linearizable reads, evaluated every second. Available: the cluster has "
           "quorum and a leader, and no alarm makes it refuse writes. Not measured: the monitor was "
           "not running or could not tell. The "
-          "error budget covers the objective's own period, up to now. "
-          "Details: /api/v1/objectives"};
+          "error budget covers the objective's own period, up to now"};
   for (const auto& cluster : report.clusters) {
     for (const auto& objective : cluster.objectives) {
       section.rows.push_back({text(cluster.name), text(objective.name, objective.required),
@@ -96,27 +95,26 @@ Section objectives_section(const Report& report) {
 }
 
 Section incidents_section(const Report& report) {
-  Section section{
-      .heading = "Incidents",
-      .text = report.more_incidents == 0
-                  ? std::string()
-                  : fmt::format("{} more are in /api/v1/incidents.", report.more_incidents),
-      .columns = {"Started (UTC)", "What happened", "Severity", "Detected after",
-                  "Acknowledged after", "Resolved after"},
-      .if_empty = "No incidents in this period.",
-      .source =
-          "the record of each incident. All times are measured from the first "
-          "sign of the problem. Details: /api/v1/incidents/ID"};
+  Section section{.heading = "Incidents",
+                  .text = report.more_incidents == 0
+                              ? std::string()
+                              : fmt::format("{} older ones are not listed.", report.more_incidents),
+                  .columns = {"Started (UTC)", "What happened", "Severity", "Detected after",
+                              "Acknowledged after", "Resolved after"},
+                  .if_empty = "No incidents in this period.",
+                  .source =
+                      "the record of each incident. All times are measured from the first "
+                      "sign of the problem"};
   for (const auto& incident : report.incidents) {
     const bool is_critical = incident.severity == model::Severity::kCritical;
     section.rows.push_back(
         {text(minute_text(incident.started)),
          text(incident.headline.empty() ? incident.title : incident.headline,
-              fmt::format("{} · {} alert{} · {} · {}", incident.cluster, incident.alerts,
-                          incident.alerts == 1 ? "" : "s", incident.id,
+              fmt::format("{} · {}", incident.cluster,
                           incident.cause.empty() ? "No cause was diagnosed." : incident.cause)),
-         text(std::string(name_of(incident.severity)), {},
-              is_critical ? Mark::kBad : Mark::kWarning),
+         incident.is_restore ? text("planned")
+                             : text(std::string(name_of(incident.severity)), {},
+                                    is_critical ? Mark::kBad : Mark::kWarning),
          number(time_text(incident.detected)), number(time_text(incident.acknowledged)),
          incident.resolved ? number(time_text(incident.resolved)) : number("open", Mark::kBad)});
   }
@@ -194,9 +192,7 @@ Section backups_section(const Report& report) {
       .columns = {"Cluster", "Stored from this period", "Newest usable (UTC)", "Verification",
                   "A restore would lose"},
       .if_empty = "No clusters are monitored.",
-      .source =
-          "the currently known backups. Backups deleted by retention are not counted. Details: "
-          "/api/v1/backups"};
+      .source = "the currently known backups. Backups deleted by retention are not counted"};
   for (const auto& each : report.backups) {
     const auto& newest = each.newest;
     auto& row = section.rows.emplace_back();
@@ -263,9 +259,21 @@ std::string outages_summary(const Report& report) {
   return summary;
 }
 
+// Empty: no cluster has lost its data.
+std::string losses_summary(const Report& report) {
+  std::string summary;
+  for (const auto& cluster : report.clusters) {
+    if (cluster.without_data == Duration(0)) continue;
+    summary +=
+        fmt::format("The cluster {} lost all its data, and {} without it for {}. ", cluster.name,
+                    cluster.lacks_data ? "has been" : "was", exact_duration(cluster.without_data));
+  }
+  return summary;
+}
+
 std::string summary_of(const Report& report) {
   const auto count = report.incidents.size() + report.more_incidents;
-  auto summary = outages_summary(report) + objectives_summary(report);
+  auto summary = losses_summary(report) + outages_summary(report) + objectives_summary(report);
   summary += count == 0   ? " There were no incidents."
              : count == 1 ? " There was one incident."
                           : fmt::format(" There were {} incidents.", count);

@@ -24,7 +24,7 @@ struct Section {
   std::vector<std::string> columns;
   std::vector<std::vector<Cell>> rows;
   std::string if_empty;  ///< instead of a table without rows
-  std::string source;    ///< where the numbers come from
+  std::string source;    ///< where the numbers come from; printed at the end of the document
 };
 
 struct Figure {

@@ -3,6 +3,7 @@
 #include <array>
 #include <cctype>
 #include <string_view>
+#include <vector>
 
 #include <fmt/format.h>
 
@@ -87,8 +88,17 @@ void append_section(std::string& out, const Section& section) {
     out += "</tr>\n";
   }
   out += "</tbody></table>\n";
-  out += fmt::format("<p class=\"source\">Source: {}.</p>\n", html_escaped(section.source));
 }
+
+// For the tables that have rows.
+std::vector<std::string> sources_of(const Document& document) {
+  std::vector<std::string> sources;
+  for (const auto& section : document.sections)
+    if (!section.rows.empty())
+      sources.push_back(fmt::format("{}: {}.", section.heading, section.source));
+  return sources;
+}
+constexpr std::string_view kSourcesHeading = "Where the figures come from";
 
 bool is_word_character(char c) {
   return static_cast<unsigned char>(c) >= 0x80 || std::isalnum(static_cast<unsigned char>(c)) != 0;
@@ -146,6 +156,10 @@ std::string report_html(const Report& report) {
   }
   out += "</div>\n";
   for (const auto& section : document.sections) append_section(out, section);
+  const auto sources = sources_of(document);
+  if (!sources.empty()) out += fmt::format("<h2>{}</h2>\n", kSourcesHeading);
+  for (const auto& source : sources)
+    out += fmt::format("<p class=\"source\">{}</p>\n", html_escaped(source));
   return out + fmt::format("<p class=\"source\">{}</p>\n</div></body></html>\n",
                            html_escaped(document.footer));
 }
@@ -163,8 +177,10 @@ std::string report_markdown(const Report& report) {
       continue;
     }
     append_table(out, section);
-    out += fmt::format("\nSource: {}.\n", markdown_escaped(section.source));
   }
+  const auto sources = sources_of(document);
+  if (!sources.empty()) out += fmt::format("\n## {}\n\n", kSourcesHeading);
+  for (const auto& source : sources) out += fmt::format("- {}\n", markdown_escaped(source));
   return out + fmt::format("\n{}\n", markdown_escaped(document.footer));
 }
 

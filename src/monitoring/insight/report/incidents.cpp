@@ -25,6 +25,10 @@ bool is_reported(const model::Incident& incident, const ReportFacts& facts) {
          incident.severity != model::Severity::kInfo;
 }
 
+bool is_restore(const model::Incident& incident) {
+  return incident.analysis && incident.analysis->is_restore();
+}
+
 std::string cause_in_report(const model::Incident& incident) {
   if (!incident.analysis || !incident.analysis->cause.is_known()) return {};
   const auto& cause = incident.analysis->cause;
@@ -38,7 +42,8 @@ std::string headline_in_report(const model::Incident& incident,
   // The title of a problem that applications do not notice has its subject and its figures.
   if (!incident.ended_at || incident.effect.level == model::Impact::kNone) return {};
   const auto headline = alert::summary_of(incident, nullptr, nullptr, failing).headline;
-  return fmt::format("{} {}", headline.text, headline.impact);
+  return fmt::format("{} {}", is_restore(incident) ? "The cluster was restored." : headline.text,
+                     headline.impact);
 }
 
 }  // namespace
@@ -62,7 +67,8 @@ std::vector<IncidentReport> report_incidents(const ReportFacts& facts) {
                        .resolved = times.resolved,
                        .alerts = incident.alerts.size(),
                        .cause = cause_in_report(incident),
-                       .headline = headline_in_report(incident, failing)});
+                       .headline = headline_in_report(incident, failing),
+                       .is_restore = is_restore(incident)});
   }
   std::ranges::sort(reports, std::greater(), &IncidentReport::started);
   return reports;

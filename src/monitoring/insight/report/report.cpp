@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "alert/rules/reported.hpp"
 #include "base/units.hpp"
 #include "insight/incident/times.hpp"
 #include "insight/report/parts.hpp"
@@ -23,8 +24,22 @@ std::string state_of(const ReportFacts::Cluster& cluster) {
   return *cluster.view->assessment.healthy ? "healthy" : "unhealthy";
 }
 
+// The objective counts whole seconds, so its sum differs a little from that of the incidents. The
+// report gives an outage one length, that of its incident.
+std::string describe_downtime(Duration counted, Duration in_incidents, Duration known) {
+  constexpr std::chrono::seconds kRounding{10};
+  if (in_incidents < std::chrono::seconds(1))
+    return fmt::format("unavailable for {} of {}", human_duration(counted), human_duration(known));
+  auto text =
+      fmt::format("unavailable for {} of {}", exact_duration(in_incidents), human_duration(known));
+  if (counted - in_incidents >= kRounding)
+    text +=
+        fmt::format(", and for {} outside of incidents", human_duration(counted - in_incidents));
+  return text;
+}
+
 ObjectiveResult availability_of(const ReportFacts::Cluster& cluster, const LevelCounts& counts,
-                                const ReportFacts& facts) {
+                                const ReportFacts& facts, Duration in_incidents) {
   const auto& objective = cluster.objective;
   const std::chrono::seconds known(counts.good + counts.bad);
   const auto unknown = std::max(Duration(0), facts.to - facts.from - known);
@@ -46,8 +61,7 @@ ObjectiveResult availability_of(const ReportFacts::Cluster& cluster, const Level
   else if (known >= (facts.to - facts.from) / 2)
     result.is_met = true;
   if (known.count() > 0) {
-    result.evidence = fmt::format("unavailable for {} of {}", human_duration(without_writes),
-                                  human_duration(known));
+    result.evidence = describe_downtime(without_writes, in_incidents, known);
     if (counts.read_only > 0)
       result.evidence += fmt::format("; of that, {} with quorum, but an alarm refused writes",
                                      human_duration(std::chrono::seconds(counts.read_only)));
@@ -117,6 +131,19 @@ void add_outages(const ReportFacts& facts, ClusterReport& report) {
   report.without_writes = all.total(facts.now);
 }
 
+void add_losses(const ReportFacts& facts, ClusterReport& report) {
+  for (const auto& incident : facts.incidents) {
+    const auto& effect = incident.effect;
+    if (incident.cluster != report.name || effect.rule != alert::kDataLost) continue;
+    const auto end = effect.until ? effect.until : incident.ended_at;
+    const auto until = std::min(end.value_or(facts.now), facts.to);
+    const auto since = std::max(effect.since, facts.from);
+    if (until <= since) continue;
+    report.without_data += until - since;
+    report.lacks_data = report.lacks_data || !end;
+  }
+}
+
 std::vector<ClusterReport> report_clusters(const ReportFacts& facts) {
   std::vector<ClusterReport> clusters;
   for (const auto& cluster : facts.clusters) {
@@ -124,9 +151,10 @@ std::vector<ClusterReport> report_clusters(const ReportFacts& facts) {
     report.name = cluster.name;
     report.state = state_of(cluster);
     add_outages(facts, report);
+    add_losses(facts, report);
     if (cluster.level == nullptr) continue;
     const auto counts = cluster.level->counts(facts.from, facts.to, facts.now);
-    report.objectives = {availability_of(cluster, counts, facts),
+    report.objectives = {availability_of(cluster, counts, facts, report.without_writes),
                          latency_of(cluster, counts, facts)};
   }
   return clusters;

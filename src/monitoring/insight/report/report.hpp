@@ -75,6 +75,8 @@ struct ClusterReport {
   std::vector<ObjectiveResult> objectives;
   Duration without_writes{0};   ///< the outages of its incidents in the period
   bool has_blind_spot = false;  ///< so that is a lower bound
+  Duration without_data{0};     ///< in the period, after it had come back empty
+  bool lacks_data = false;      ///< that loss is still open
 };
 
 /// Its times are those of IncidentTimes.
@@ -92,6 +94,7 @@ struct IncidentReport {
   /// As in the list of incidents: "Quorum was lost. Applications could not write for 74 s." Empty
   /// if it is open, or if only its title says what happened.
   std::string headline{};
+  bool is_restore = false;  ///< see model::IncidentAnalysis
 };
 
 /// A rule whose alerts were frequent.

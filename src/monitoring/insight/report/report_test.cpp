@@ -183,6 +183,30 @@ TEST_F(ReportOfAMonth, BeginsWithTheOutagesOfItsIncidents) {
               HasSubstr("Quorum was lost. Applications could not write for at least 1 min 14 s."));
 }
 
+TEST_F(ReportOfAMonth, GivesAnOutageOneLength) {
+  auto& incident = sample_.facts().incidents.front();
+  incident.effect.level = model::Impact::kWritesFail;
+  incident.outages->add({incident.started_at, incident.started_at + 3s});
+  EXPECT_THAT(report().clusters.front().objectives.front().evidence,
+              testing::StartsWith("unavailable for 3 s of"));
+}
+
+TEST_F(ReportOfAMonth, BeginsWithALossOfData) {
+  auto& incident = sample_.facts().incidents.front();
+  incident.effect = {.level = model::Impact::kWrongData,
+                     .rule = "DataLost",
+                     .since = incident.started_at,
+                     .until = incident.started_at + 12min};
+  EXPECT_THAT(to_document(report()).summary,
+              testing::StartsWith("The cluster prod lost all its data, and was without it for 12"));
+}
+
+TEST_F(ReportOfAMonth, HasNoPathsOrIdsForItsReader) {
+  const auto markdown = report_markdown(report());
+  EXPECT_THAT(markdown, Not(HasSubstr("/api/")));
+  EXPECT_THAT(markdown, Not(HasSubstr(sample_.facts().incidents.front().id)));
+}
+
 TEST_F(ReportOfAMonth, NamesThePeriodOfTheErrorBudget) {
   const auto section = to_document(report()).sections.front();
   EXPECT_EQ(section.rows[0][3].text, "99 %") << "a second was used";

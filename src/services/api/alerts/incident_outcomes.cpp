@@ -66,9 +66,13 @@ Task<> IncidentOutcomes::save_outcome(model::Incident incident) {
   auto page = co_await sources_.log.events(std::move(query));
   insight::Neighbours(incident, sources_.alerts.notification_router().incidents().all())
       .take_their_events(page.events);
-  sources_.alerts.set_outcome(incident.id,
-                              {.ended_by = insight::find_end(incident, page.events),
-                               .budget = sources_.objectives.error_budget(incident.cluster)});
+  alert::IncidentOutcome outcome{.ended_by = insight::find_end(incident, page.events),
+                                 .budget = sources_.objectives.error_budget(incident.cluster)};
+  if (const auto view = sources_.views.view(incident.cluster)) {
+    outcome.restore =
+        insight::find_planned_restore(incident, page.events, view->observation.membership.members);
+  }
+  sources_.alerts.set_outcome(incident.id, std::move(outcome));
 }
 
 }  // namespace etcdmon::api
