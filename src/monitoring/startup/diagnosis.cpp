@@ -143,8 +143,8 @@ MaybeFinding from_known_message(const Situation& /*situation*/, const Subject& s
 
 // What the member's own facts show, whatever the others do.
 MaybeFinding find_own_cause(const Situation& situation, const Subject& subject) {
-  for (const auto rule :
-       {&find_only_copy, &find_host_cause, &find_settings_cause, &find_data_cause})
+  for (const auto rule : {&find_only_copy, &find_host_cause, &is_empty_like_others,
+                          &find_settings_cause, &find_data_cause})
     if (auto finding = rule(situation, subject)) return finding;
   return {};
 }

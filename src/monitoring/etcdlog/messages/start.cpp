@@ -170,8 +170,7 @@ std::vector<KnownMessage> start_messages() {
        .runbook = "VersionSkew",
        .sample =
            R"log({"level":"panic","ts":"2026-03-01T10:00:00.000Z","caller":"membership/downgrade.go:70","msg":"invalid downgrade; server version is lower than determined cluster version","current-server-version":"3.4.27","determined-cluster-version":"3.5"})log"},
-      {.texts = {{"incompatible with current running cluster"},
-                 {"cluster version of remote member is not compatible"},
+      {.texts = {{"cluster version of remote member is not compatible"},
                  {"due to server version incompatibility"},
                  {"version is too low: remote["}},
        .level = SourceLevel::kWarn,
@@ -181,6 +180,20 @@ std::vector<KnownMessage> start_messages() {
        .meaning = "Only adjacent minor versions are compatible, so this member is rejected.",
        .next = "Upgrade one minor version at a time: all members to 3.5, then all to 3.6. "
                "`etcd-monitor check upgrade --to=3.6` shows what blocks the upgrade.",
+       .command = kShowStatus,
+       .runbook = "VersionSkew",
+       .sample =
+           R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"etcdserver/cluster_util.go:257","msg":"cluster version of remote member is not compatible; too low","remote-member-id":"91bc3c398fb3c146","remote-member-cluster-version":"3.3.0","minimum-cluster-version-supported":"3.4.0"})log"},
+      // etcd also says this if no other member has told it the version of the cluster.
+      {.texts = {{"incompatible with current running cluster"}},
+       .level = SourceLevel::kWarn,
+       .kind = CauseKind::kMember,
+       .severity = Severity::kCritical,
+       .headline = "No other member has confirmed a cluster version that this member can join.",
+       .meaning = "etcd does not start. A new or empty cluster has no version until a majority of "
+                  "its members runs. If the versions differ, the line before says so.",
+       .next = "Check that the other members serve, and that they have their data. Only then "
+               "start this one again.",
        .command = kShowStatus,
        .runbook = "VersionSkew",
        .sample =
@@ -310,14 +323,7 @@ std::vector<KnownMessage> start_messages() {
        .next = "This is not urgent. The line names the setting.",
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"auth/store.go:1241","msg":"simple token is not cryptographically signed"})log"},
-      {.texts = {{"found invalid file under data directory"}, {"found invalid file/dir", 4, 4}},
-       .kind = CauseKind::kChange,
-       .severity = Severity::kInfo,
-       .headline = "The data directory contains files that do not belong to etcd.",
-       .meaning = "etcd ignores them. Often the data directory is the home directory of its user.",
-       .next = "This is not urgent. Only `member/` belongs to etcd.",
-       .sample =
-           R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"etcdmain/etcd.go:446","msg":"found invalid file under data directory","filename":".bashrc","data-dir":"/var/lib/etcd"})log"},
+      {.texts = {{"found invalid file under data directory"}, {"found invalid file/dir", 4, 4}}, .kind = CauseKind::kChange, .severity = Severity::kInfo, .headline = "The data directory contains files that do not belong to etcd.", .meaning = "etcd ignores them. Often the data directory is the home directory of its user.", .next = "This is not urgent. Only `member/` belongs to etcd.", .sample = R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"etcdmain/etcd.go:446","msg":"found invalid file under data directory","filename":".bashrc","data-dir":"/var/lib/etcd"})log"},
       {.texts = {{"starting an etcd server"}, {"starting with client TLS"}, {"etcd Version: "}},
        .level = SourceLevel::kInfo,
        .kind = CauseKind::kMember,

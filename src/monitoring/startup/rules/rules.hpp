@@ -20,6 +20,8 @@ StartFinding finding_for(const Subject& subject, std::string_view cause, std::st
 
 /// The cluster that serves would overwrite its data, so no other cause may lead to its start.
 MaybeFinding find_only_copy(const Situation& situation, const Subject& subject);
+/// The monitor reports that the cluster has lost its data, and this member has none either.
+MaybeFinding is_empty_like_others(const Situation& situation, const Subject& subject);
 /// What kept etcd from running on its host or in its container: ports, files, memory, the
 /// supervisor. The data is fine.
 MaybeFinding find_host_cause(const Situation& situation, const Subject& subject);

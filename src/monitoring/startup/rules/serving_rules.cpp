@@ -50,24 +50,6 @@ MaybeFinding serves_other_directory(const Situation& situation, const Subject& s
   return finding;
 }
 
-// With the same settings, a new cluster gets the ids of the old one.
-MaybeFinding started_empty(const Situation& situation, const Subject& subject) {
-  const auto& starts = subject.report().starts;
-  const auto has_served = [&subject](const Start& start) {
-    return &start != &subject.start() && start.was_ready && start.member == subject.id();
-  };
-  if (!has_created_cluster(subject) || std::ranges::none_of(starts, has_served)) return {};
-  auto finding = finding_for(
-      subject, "started-empty",
-      fmt::format("{} has started with an empty data directory, although it had data before.",
-                  subject.name()));
-  finding.evidence = {{"An earlier start in its log served clients. The last one found no data."},
-                      describe_contents(subject)};
-  finding.fix = {kFindData,
-                 {look_for_data(subject), {.text = mention_of_backup(situation, subject)}}};
-  return finding;
-}
-
 // All members get the same headline and steps, so that they become one finding.
 StartFinding cluster_started_empty(const Situation& situation, const Subject& subject,
                                    std::string evidence) {
@@ -78,6 +60,41 @@ StartFinding cluster_started_empty(const Situation& situation, const Subject& su
   for (const auto& each : situation.subjects())
     if (each.is_serving()) finding.fix.steps.push_back(look_for_data(each));
   finding.fix.steps.push_back({.text = mention_of_backup(situation, subject)});
+  return finding;
+}
+
+// If the monitor is stopped, its alert stays after the members have returned to their data.
+MaybeFinding reported_as_lost(const Situation& situation, const Subject& subject) {
+  const auto& loss = situation.facts().loss;
+  if (!loss || !subject.site().client.has_quorum ||
+      subject.cluster() != situation.facts().known.id ||
+      holds_for_serving(situation, [&loss](const Subject& each) {
+        return each.start().had_data == true && each.start().first > loss->since;
+      }))
+    return {};
+  return cluster_started_empty(
+      situation, subject,
+      fmt::format("The monitor has reported this at {}: {}",
+                  to_rfc3339(std::chrono::floor<std::chrono::seconds>(loss->since)),
+                  loss->summary));
+}
+
+// With the same settings, a new cluster gets the ids of the old one.
+MaybeFinding started_empty(const Situation& situation, const Subject& subject) {
+  const auto& starts = subject.report().starts;
+  const auto has_served = [&subject](const Start& start) {
+    return &start != &subject.start() && start.was_ready && start.member == subject.id();
+  };
+  if (!has_created_cluster(subject) || std::ranges::none_of(starts, has_served)) return {};
+  if (auto reported = reported_as_lost(situation, subject)) return reported;
+  auto finding = finding_for(
+      subject, "started-empty",
+      fmt::format("{} has started with an empty data directory, although it had data before.",
+                  subject.name()));
+  finding.evidence = {{"An earlier start in its log served clients. The last one found no data."},
+                      describe_contents(subject)};
+  finding.fix = {kFindData,
+                 {look_for_data(subject), {.text = mention_of_backup(situation, subject)}}};
   return finding;
 }
 
@@ -92,21 +109,12 @@ bool was_created_after(const Situation& situation, const EarlierState& state) {
 MaybeFinding emptied_since(const Situation& situation, const Subject& subject) {
   const auto& client = subject.site().client;
   if (!client.has_quorum) return {};
+  // Every screen names the revision of the alert.
+  if (auto reported = reported_as_lost(situation, subject)) return reported;
   for (const auto& state : situation.past_of(subject))
     if (state.revision > 1 && (client.revision <= 1 || was_created_after(situation, state)))
       return cluster_started_empty(situation, subject, describe_earlier(state, subject));
-  // If the monitor is stopped, its alert stays after the members have returned to their data.
-  const auto& loss = situation.facts().loss;
-  if (!loss || subject.cluster() != situation.facts().known.id ||
-      holds_for_serving(situation, [&loss](const Subject& each) {
-        return each.start().had_data == true && each.start().first > loss->since;
-      }))
-    return {};
-  return cluster_started_empty(
-      situation, subject,
-      fmt::format("The monitor has reported this at {}: {}",
-                  to_rfc3339(std::chrono::floor<std::chrono::seconds>(loss->since)),
-                  loss->summary));
+  return {};
 }
 
 // Revisions only grow, unless the data was replaced.
@@ -191,6 +199,22 @@ bool uses_wrong_directory(const Situation& situation, const Subject& subject) {
   };
   return subject.has_other_data().is_yes() && has_begun_empty(subject) &&
          std::ranges::none_of(situation.subjects(), has_kept_data);
+}
+
+MaybeFinding is_empty_like_others(const Situation& situation, const Subject& subject) {
+  const auto* const keeper = situation.quorum_that_lists(subject);
+  if (keeper == nullptr || subject.is_serving() || subject.has_other_data().is_yes() ||
+      !both(subject.has_data(), subject.has_keys()).is_no() ||
+      !reported_as_lost(situation, *keeper))
+    return {};
+  auto finding = finding_for(
+      subject, "started-empty",
+      fmt::format("{} has lost its data too, so there is nothing to copy.", subject.name()));
+  finding.fix = {
+      "Leave it stopped. A restore starts it. If you accept the loss instead, run this check "
+      "again.",
+      {look_for_data(subject)}};
+  return finding;
 }
 
 std::optional<OpenQuestion> ask_about_volumes(const Situation& situation) {

@@ -25,6 +25,18 @@ TEST(StartDiagnosis, ComparesMembersThatServe) {
   EXPECT_THAT(advice_for({emptied}), testing::StartsWith("started-empty"));
 }
 
+TEST(StartDiagnosis, DoesNotStartAnEmptyMemberWhileTheLossIsNotAccepted) {
+  auto empty = failed_site(3, "incompatible with current running cluster");
+  empty.report.files = HostReport::Files::kNone;
+  auto facts =
+      facts_of({serving_site(1, 0xc, {1, 2, 3}, 0), serving_site(2, 0xc, {1, 2, 3}, 0), empty});
+  facts.known.id = ClusterId{0xc};
+  facts.loss = {"Its revision dropped from 778 to 1.", *parse_rfc3339("2026-03-01T11:00:00Z")};
+  EXPECT_THAT(text_of_findings(diagnose_start(facts)),
+              AllOf(HasSubstr("m3 has lost its data too"), HasSubstr("restore-plan"),
+                    testing::Not(HasSubstr("Start m3")), testing::Not(HasSubstr("pgrade"))));
+}
+
 TEST(StartDiagnosis, ComparesTheClusterWithItsBackupAndWithTheMonitor) {
   struct Row {
     const char* what;
