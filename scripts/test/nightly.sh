@@ -194,6 +194,7 @@ run_part() {
       scripts/get-hosts.sh
       build_program
       tests/hosts/restore_test.py "$program"
+      tests/hosts/patroni_test.py "$program"
       tests/start/installations_test.py "$program"
       tests/recipes/recipes_test.py "$program"
       scripts/build.sh release print_next_steps

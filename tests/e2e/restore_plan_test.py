@@ -326,7 +326,7 @@ class Plain(PlanCase):
         failed = self.paste(plan)
         etcdctl.unlink()
         self.assertEqual([title.split()[0] for title in failed], ["Prepare", "Stop", "Switch", "Start", "Check"])
-        self.assertIn("is not the restored one", failed["Check the new cluster, then start its clients"])
+        self.assertIn("is not the restored one", failed["Check the new cluster, then restart its clients"])
         self.assertEqual(self.ctl("get", "a").split(), ["a", "new"])
 
     def test_an_empty_cluster_neither_passes_the_check_nor_displaces_the_backup(self) -> None:

@@ -52,28 +52,37 @@ bool is_restored_after(const Records& backups, const BackupRecord& before) {
 }
 
 Error choice_after_loss(const DataLoss& loss, const BackupRecord& before,
-                        const BackupRecord& newest, const CommandForBackup& command_for) {
-  const auto commands =
-      command_for ? fmt::format("\n  {}\n  {}", command_for(before.name), command_for(newest.name))
-                  : fmt::format(" `backup restore-plan {}` or `backup restore-plan {}`",
-                                before.name, newest.name);
-  return {
-      ErrorCode::kFailedPrecondition,
-      fmt::format("the cluster has lost data, or was restored to an earlier state: {}. The last "
-                  "backup before that is {}, and the newest is {}. Specify the one to restore:{}",
-                  loss.what, contents_of(before), contents_of(newest), commands)};
+                        const BackupRecord& newest, const OfferForBackup& offer_for) {
+  const auto first = offer_for ? offer_for(before) : RestoreOffer{};
+  const auto second = offer_for ? offer_for(newest) : RestoreOffer{};
+  const auto commands = offer_for
+                            ? fmt::format("\n  {}\n  {}", first.command, second.command)
+                            : fmt::format(" `backup restore-plan {}` or `backup restore-plan {}`",
+                                          before.name, newest.name);
+  const auto describe = [](const BackupRecord& backup, const RestoreOffer& offer) {
+    return offer.revision > backup.revision
+               ? fmt::format("{} (with the change log: revision {})", backup.name, offer.revision)
+               : contents_of(backup);
+  };
+  // The figures of two backups would contradict those of the alert.
+  const auto what = first.revision > before.revision ? "" : ": " + loss.what;
+  return {ErrorCode::kFailedPrecondition,
+          fmt::format("the cluster has lost data, or was restored to an earlier state{}. The last "
+                      "backup before that is {}, and the newest is {}. Specify the one to "
+                      "restore:{}",
+                      what, describe(before, first), describe(newest, second), commands)};
 }
 
 // Returns a note about the last loss of data before `chosen`; empty: there was none.
 Result<std::string> compare_with_earlier(const Records& backups, const BackupRecord& chosen,
-                                         const CommandForBackup& command_for) {
+                                         const OfferForBackup& offer_for) {
   std::string note;
   for (const auto& loss : find_losses(backups)) {
     const auto& before = *std::ranges::find(backups, loss.backup, &BackupRecord::name);
     if (before.order_time() >= chosen.order_time()) continue;
     const bool is_intended = 2 * chosen.keys >= before.keys && is_restored_after(backups, before);
     if (lacks_data_of(chosen, before) && !is_intended)
-      return choice_after_loss(loss, before, chosen, command_for);
+      return choice_after_loss(loss, before, chosen, offer_for);
     if (note.empty())
       note = fmt::format(
           "After the backup {}, {}. To restore that earlier state, specify that backup.",
@@ -85,7 +94,7 @@ Result<std::string> compare_with_earlier(const Records& backups, const BackupRec
 }  // namespace
 
 Result<RestoreChoice> choose_for_restore(const Records& backups, const std::string& name,
-                                         const CommandForBackup& command_for) {
+                                         const OfferForBackup& offer_for) {
   if (backups.empty())
     return Error{ErrorCode::kNotFound, "there is no backup", Cause::kNone, ErrorReason::kNoBackup};
   if (!name.empty()) {
@@ -122,7 +131,7 @@ Result<RestoreChoice> choose_for_restore(const Records& backups, const std::stri
                           "verify {}` first.",
                           newer->name, newer->name));
   }
-  ETCDMON_TRY(choice.note_on_loss, compare_with_earlier(backups, *found, command_for));
+  ETCDMON_TRY(choice.note_on_loss, compare_with_earlier(backups, *found, offer_for));
   if (!choice.note_on_loss.empty()) choice.notes.push_back(choice.note_on_loss);
   return choice;
 }

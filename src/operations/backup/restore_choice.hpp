@@ -16,8 +16,12 @@ struct RestoreChoice {
   std::string note_on_loss{};        ///< the one of `notes` about a loss or a restore; may be empty
 };
 
-/// The command that restores the backup with this name.
-using CommandForBackup = std::function<std::string(const std::string& name)>;
+/// What the restore of a backup would be.
+struct RestoreOffer {
+  std::string command{};
+  std::int64_t revision = 0;  ///< with the change log after the backup
+};
+using OfferForBackup = std::function<RestoreOffer(const BackupRecord& backup)>;
 
 /// The newest backup that was restored in a test or could not be tested, else the newest one that
 /// is neither damaged nor doubtful, of the restore_candidates().
@@ -27,6 +31,6 @@ using CommandForBackup = std::function<std::string(const std::string& name)>;
 ///         message has a command for each of the two.
 Result<RestoreChoice> choose_for_restore(const std::vector<BackupRecord>& backups,
                                          const std::string& name,
-                                         const CommandForBackup& command_for = {});
+                                         const OfferForBackup& offer_for = {});
 
 }  // namespace etcdmon::backup

@@ -457,6 +457,7 @@ PlanFacts facts_of(const BackupRecord& backup, const RestorePlanOptions& options
           .needed_release = needed_release(backup),
           .rehearsal = options.rehearsal ? &*options.rehearsal : nullptr,
           .is_kubernetes = backup.has_kubernetes_keys,
+          .has_login = backup.has_authentication,
           .is_main_etcd = is_main_etcd(backup),
           .revision = backup.revision,
           .newest_entry = newest_entry,
@@ -552,6 +553,7 @@ Result<RestorePlan> restore_plan(const BackupRecord& backup, const RestorePlanOp
   }
   if (!distribution->lacks.empty()) plan.notes.emplace_back(distribution->lacks);
   if (!facts.has_checksum && !distribution->takes_database) return needs_snapshot(*distribution);
+  if (!facts.spares_old_hosts && facts.rehearsal == nullptr) plan.clients = about_clients(facts);
   plan.distribution = distribution->name;
   plan.documentation = distribution->documentation;
   plan.is_rehearsed = distribution->is_rehearsed;

@@ -109,6 +109,8 @@ struct RestorePlan {
   /// How to keep etcd stopped on the hosts that it leaves out. A script shows it only before the
   /// switch: at the end of a rehearsal, it would read as the next thing to do.
   std::string precaution{};
+  /// Which clients to restart afterwards, and why. Empty: the real cluster is not replaced.
+  std::string clients{};
   bool spares_old_hosts = false;  ///< it uses none of them, so it may be a rehearsal
   /// Set for a rehearsal, whose `rollback` deletes the restored data and which has no `target`.
   std::optional<RealCluster> rehearsal{};

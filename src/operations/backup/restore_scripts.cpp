@@ -18,7 +18,8 @@ namespace etcdmon::backup {
 namespace {
 
 // The hosts know how far the switch has come. The files .switching, .switched, .verified,
-// .rolling-back and .rolled-back record what they cannot show after the clean-up.
+// .rolling-back and .rolled-back record what they cannot show after the clean-up, and .seconds that
+// a script has begun. read_plan_progress() reads them too.
 constexpr std::string_view kScriptStart = R"sh(#!/bin/sh
 # Written by `etcd-monitor backup restore-plan`. It stops at the first error, and continues when it is run again.
 set -e
@@ -70,7 +71,7 @@ confirm() {{
   [ -z "$doubt" ] || [ -n "$may_replace" ] || confirm "$@"
 }}
 # run PHASE: .seconds gets its duration, also if it fails.
-run() {{ phase=$1 began=$(date +%s); "$1"; end_phase; }}
+run() {{ phase=$1 began=$(date +%s); true >>"$here/.seconds" || true; "$1"; end_phase; }}
 end_phase() {{ [ -z "$phase" ] || echo "$phase $(($(date +%s) - began))" >>"$here/.seconds" || true; phase=; }}
 {silences}
 finish() {{
@@ -279,10 +280,11 @@ class ScriptWriter {
 
   std::string restore(const RestorePlan& plan) {
     const auto ending = fmt::format(
-        "say '' {}{} \"If the members had data before, $here/rollback.sh brings it back.\"{}\n",
+        "say '' {}{} \"If the members had data before, $here/rollback.sh brings it back.\"{}{}\n",
         text_word(fmt::format("{}{} is restored and verified.",
                               plan.spares_old_hosts ? "A copy of " : "", options_.cluster)),
-        warning_words(plan), left_out_word());
+        warning_words(plan), left_out_word(),
+        plan.clients.empty() ? "" : " '' " + text_word("Next: " + plan.clients));
     return start(check_before_restore(plan, options_.cluster),
                  " To return to the old data, run $here/rollback.sh", script_names(plan).rollback) +
            restore_part(plan, "This restore was rolled back.") + ending;
@@ -293,9 +295,10 @@ class ScriptWriter {
         fmt::format(kCheckBeforeRollback, target_command(plan.target, {plan.target.restored}));
     const auto subject = plan.spares_old_hosts ? "The new cluster" : options_.cluster;
     return start(check, "") +
-           rollback_part(plan,
-                         subject + " will be rolled back to its data from before the restore.",
-                         subject + " was rolled back to its data from before the restore.");
+           rollback_part(
+               plan, subject + " will be rolled back to its data from before the restore.",
+               subject + " was rolled back to its data from before the restore." +
+                   (plan.clients.empty() ? "" : " Restart the clients that have used it since."));
   }
 
   std::string rehearsal(const RestorePlan& plan, const RealCluster& real) {

@@ -76,6 +76,27 @@ TEST(RestoreScripts, EndWithWhatWasNotRestored) {
       testing::HasSubstr("restored and verified.' 'Warning: The cluster has keys of the v2"));
 }
 
+TEST(RestoreScripts, EndWithTheClientsToRestart) {
+  const struct {
+    bool has_login;
+    std::uint64_t bump;
+    const char* next;
+  } table[] = {{true, 0, "Restart every client"},
+               {true, 1ULL << 62U, "Restart every client"},
+               {false, 0, "Restart the clients of etcd that watch"},
+               {false, 1ULL << 62U, "Check that the clients of etcd work"}};
+  for (const auto& row : table) {
+    BackupRecord backup{.members = {{.name = "m1", .peer_urls = {"http://10.0.0.1:2380"}}}};
+    backup.has_authentication = row.has_login;
+    const auto plan = restore_plan(backup, {.snapshot = "/b/prod.db",
+                                            .data_dir = "/var/lib/etcd",
+                                            .bump_revision = row.bump,
+                                            .etcd_version = "3.5.16"});
+    const auto text = restore_scripts(plan.value(), {}).value().front().text;
+    EXPECT_THAT(text.substr(text.find("restored and verified")), testing::HasSubstr(row.next));
+  }
+}
+
 TEST(RestoreScripts, LeaveTheRealClusterAloneInARehearsal) {
   using testing::HasSubstr;
   const BackupRecord backup{.members = {{.name = "m1", .peer_urls = {"http://10.0.0.1:2380"}}}};

@@ -166,20 +166,20 @@ std::string BackupLoop::page(const std::string& cluster, WallTime now) const {
 model::Advice BackupLoop::restore_step(const std::string& name) const {
   const auto loss = host_.loss(name);
   const auto own = state(name);
-  if (!loss) {
-    const auto found = clusters_.find(name);
-    if (found == clusters_.end()) return {};
+  const auto found = clusters_.find(name);
+  backup::ChangeLogStatus log;
+  if (found != clusters_.end()) {
     const auto& capture = *found->second.capture;
     const auto& report = capture.tracker().report();
-    return step_after_rollback(
-        *host_.access(name),
-        report.listed_at == WallTime() ? found->second.page.changes : report.log,
-        capture.leader_revision());
+    log = report.listed_at == WallTime() ? found->second.page.changes : report.log;
+    if (!loss) return step_after_rollback(*host_.access(name), log, capture.leader_revision());
   }
+  if (!loss) return {};
   return step_after_loss(*host_.access(name), *loss,
                          {.own = own.records,
                           .is_listed = own.is_listed || !own.settings.is_configured(),
-                          .newest = host_.view(name)->backup});
+                          .newest = host_.view(name)->backup,
+                          .log = std::move(log)});
 }
 
 Result<void> BackupLoop::request_backup(const std::string& name) {

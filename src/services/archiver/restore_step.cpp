@@ -139,11 +139,14 @@ model::Advice step_after_loss(const alert::EtcdAccess& access, const NoticedLoss
                                        printable_line(newest.source), to_the_second(*newest.last)));
   }
   if (own != nullptr) {
-    return plan_restore_of(
-        access, own->name,
-        fmt::format("Restore the last {} from before the loss: {} ({} keys, revision {}{}).",
-                    own->is_good() ? "good backup" : "backup", own->name, own->keys, own->revision,
-                    own->is_good() ? "" : ", not verified"));
+    const auto last = last_revision_from(*own, backups.log);
+    const auto contents = last > own->revision
+                              ? fmt::format("with the change log: revision {}", last)
+                              : fmt::format("{} keys, revision {}", own->keys, own->revision);
+    return plan_restore_of(access, own->name,
+                           fmt::format("Restore the last {} from before the loss: {} ({}{}).",
+                                       own->is_good() ? "good backup" : "backup", own->name,
+                                       contents, own->is_good() ? "" : ", not verified"));
   }
   const auto* const why =
       !backups.is_listed ? "The monitor has not been able to read its backups yet."
@@ -164,7 +167,7 @@ model::Advice step_after_rollback(const alert::EtcdAccess& access,
   const auto newer = rolled_back_stretch(log, revision);
   if (!newer) return {};
   constexpr std::string_view kRestartClients =
-      "Restart the clients that watch or cache keys, such as Kubernetes API servers.";
+      "Restart the clients that watch or cache keys, and all that log in to etcd.";
   if (follows_restore(*newer, log)) {
     return {.text = fmt::format("{} The cluster was restored more than once. This command lists "
                                 "the periods that are still stored.",

@@ -27,6 +27,7 @@ struct KnownBackups {
   std::span<const backup::BackupRecord> own{};  ///< the newest first
   bool is_listed = true;                        ///< false: `own` could not be read, or not yet
   model::BackupFacts newest{};                  ///< may be from another program
+  backup::ChangeLogStatus log{};
 };
 
 /// The newest backup from before the loss that is not damaged. As in a restore plan, verified ones

@@ -54,6 +54,15 @@ TEST(StepAfterLoss, NamesTheLastGoodBackupFromBeforeIt) {
   }
 }
 
+TEST(StepAfterLoss, NamesTheRevisionThatTheRestoreBringsBack) {
+  const std::vector backups{backup_at(3, 76)};
+  backup::ChangeLogStatus log;
+  log.covered = {{.first_revision = 76, .last_revision = 778, .backup = "3h.db"},
+                 {.first_revision = 8, .last_revision = 999, .backup = "1h.db"}};
+  EXPECT_THAT(step_after_loss({.cluster = "prod"}, kNoticedLoss, {.own = backups, .log = log}).text,
+              testing::HasSubstr("3h.db (with the change log: revision 778)"));
+}
+
 TEST(StepAfterRollback, DoesNotOfferAnAbandonedStateAsNewerData) {
   using std::chrono::hours;
   const std::string restored(explanation_of(backup::ChainCause::kRestored));

@@ -206,11 +206,12 @@ Result<LatestState> find_end(const Catalogue& catalogue, HistoryFiles& files,
 Result<LatestState> find_latest(const Catalogue& catalogue, HistoryFiles& files,
                                 const std::string& backup, const Wording& wording) {
   if (const auto one = catalogue.require_one_cluster(); !one) return one.error();
-  const auto command_for = [&wording](const std::string& name) {
-    return fmt::format("{} {} --at=latest", wording.command, shell_word(name));
+  const auto offer_for = [&](const BackupRecord& record) {
+    const auto* const stretch = stretch_with(catalogue.coverage(), record.name);
+    return RestoreOffer{fmt::format("{} {} --at=latest", wording.command, shell_word(record.name)),
+                        stretch != nullptr ? stretch->last : record.revision};
   };
-  ETCDMON_TRY(const auto choice,
-              choose_for_restore(catalogue.files().backups, backup, command_for));
+  ETCDMON_TRY(const auto choice, choose_for_restore(catalogue.files().backups, backup, offer_for));
   ETCDMON_TRY(auto latest, find_end(catalogue, files, backup, choice.backup, wording));
   // With a change log, find_rolled_back_changes() names the state before a restore.
   if (!choice.note_on_loss.empty() && catalogue.earlier_timelines().empty())

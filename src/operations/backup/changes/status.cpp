@@ -328,6 +328,17 @@ std::vector<CoveredTime> stored_stretches(const ChangeLogStatus& status) {
   return whole;
 }
 
+std::int64_t last_revision_from(const BackupRecord& backup, const ChangeLogStatus& status) {
+  auto last = backup.revision;
+  for (const auto& each : stored_stretches(status)) {
+    // Revisions repeat after a loss, so only the time tells which stretch has the backup.
+    const bool has_it = each.backup == backup.name ||
+                        (each.from <= backup.taken_at && backup.taken_at <= each.until);
+    if (has_it && each.proof != "failed") last = std::max(last, each.last_revision);
+  }
+  return last;
+}
+
 std::optional<Shortfall> shortfall_of(const ChangeLogStatus& status) {
   using Days = std::chrono::duration<double, std::chrono::days::period>;
   if (!status.bytes_per_day || status.state == CaptureState::kOff) return std::nullopt;

@@ -91,6 +91,9 @@ std::vector<OtherCluster> other_clusters_in(const Catalogue& catalogue);
 /// `covered`, joined across the late spans: the log has all revisions of each.
 std::vector<CoveredTime> stored_stretches(const ChangeLogStatus& status);
 
+/// The newest revision that can be restored from this backup and the log after it.
+std::int64_t last_revision_from(const BackupRecord& backup, const ChangeLogStatus& status);
+
 /// The room does not last for `keep_for` at the measured rate.
 struct Shortfall {
   Duration lasts{0};

@@ -149,12 +149,28 @@ std::string about_revision(const PlanFacts& facts, const std::string& program) {
   const auto known = facts.last_revision > revision
                          ? fmt::format(", but clients may have seen {}", facts.last_revision)
                          : std::string(", and clients may have seen a higher one");
+  if (facts.has_login) return fmt::format("The new revision is {}{}.", revision, known);
   const auto raise =
       can_raise_revision(facts.etcd_version)
           ? fmt::format(", or print the plan with --bump-revision={}", facts.safe_bump)
           : std::string();
   return fmt::format("The new revision is {}{}. Restart clients that watch or cache keys{}.",
                      revision, known, raise);
+}
+
+// A simple token contains the raft index of its login. etcd holds a request until it has reached
+// that index, and a restore begins the raft log anew.
+std::string about_clients(const PlanFacts& facts) {
+  if (facts.has_login) {
+    return "Restart every client of etcd. One that is still logged in can wait for answers "
+           "forever, without an error.";
+  }
+  if (applied_bump(facts) > 0 && facts.bump >= facts.safe_bump) {
+    return "Check that the clients of etcd work, and restart those that do not. The raised "
+           "revision makes them reload their data, but their newer leases and locks are gone.";
+  }
+  return "Restart the clients of etcd that watch or cache keys, or hold locks. They do not notice "
+         "that the data was replaced.";
 }
 
 std::string restore_command(const PlanFacts& facts, const std::string& program,
@@ -207,7 +223,7 @@ PlanStep check_step(const PlanFacts& facts, const Expected& expected, const std:
   command += fmt::format(" --snapshot={} --disarm", shell_word(facts.snapshot));
   PlanStep step{.phase = Phase::kVerify,
                 .title = facts.spares_old_hosts ? "Check the new cluster"
-                                                : "Check the new cluster, then start its clients",
+                                                : "Check the new cluster, then restart its clients",
                 .why =
                     "The check waits for all members, compares their data with the backup, and "
                     "disarms the alarms that came with it.",

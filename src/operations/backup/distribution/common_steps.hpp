@@ -41,6 +41,8 @@ PlanStep copy_step(const PlanFacts& facts, std::span<const model::MemberEntry> m
 
 /// What the restore does to the revision, and what clients must do.
 std::string about_revision(const PlanFacts& facts, const std::string& program);
+/// For RestorePlan::clients.
+std::string about_clients(const PlanFacts& facts);
 /// Creates the data of a member from `file`. `directory`: a word for the shell.
 std::string restore_command(const PlanFacts& facts, const std::string& program,
                             const model::MemberEntry& member, const std::string& file,

@@ -32,6 +32,7 @@ struct PlanFacts {
   bool spares_old_hosts = false;  ///< so the clients of the old cluster are not affected
   const RealCluster* rehearsal = nullptr;  ///< null: it is a real restore
   bool is_kubernetes = false;
+  bool has_login = false;  ///< authentication is enabled in the backup
   /// It has the objects of Kubernetes, not only its events or leases. nullopt: unknown.
   std::optional<bool> is_main_etcd{};
   std::int64_t revision = 0;      ///< of the backup

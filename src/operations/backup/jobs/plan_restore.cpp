@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "backup/restore/plan_directory.hpp"
 #include "backup/work_directory.hpp"
 #include "model/texts.hpp"
 
@@ -95,40 +96,30 @@ Result<void> write_scripts(PlannedRestore& planned, const PlanOrder& order,
   return {};
 }
 
-// The directory was empty when the command began. It has only written scripts and snapshots there.
-void remove_unfinished_plan(const std::filesystem::path& directory) {
-  std::error_code ignored;
-  for (const auto& entry : std::filesystem::directory_iterator(directory, ignored)) {
-    const auto name = entry.path().filename().string();
-    if (entry.is_regular_file(ignored) && (name.ends_with(".sh") || name.find(".db") != name.npos))
-      std::filesystem::remove(entry.path(), ignored);
-  }
-}
-
 }  // namespace
 
 Result<PlannedRestore> plan_restore(Job& job, const PlanOrder& order) {
   namespace fs = std::filesystem;
   const fs::path directory = order.source.directory;
   if (directory.empty()) return plan_steps(job, order);
-  // Other scripts may be the only way back from a restore.
   std::error_code failure;
   const bool existed = fs::exists(directory, failure);
-  if (existed && !(fs::is_directory(directory, failure) && fs::is_empty(directory, failure))) {
-    return Error{ErrorCode::kFailedPrecondition,
-                 fmt::format("--scripts: {} is not an empty directory. Continue the restore from "
-                             "that directory, or specify a new one",
-                             directory.string())};
-  }
+  ETCDMON_TRY(const auto earlier, set_earlier_plan_aside(directory, order.plan.now));
   if (const auto made = make_private_directory(directory); !made) return made.error();
   const auto began = std::chrono::steady_clock::now();
   auto planned = plan_steps(job, order);
   if (planned && !job.stop()) {
+    if (!earlier.empty()) {
+      planned->plan.notes.push_back(
+          fmt::format("This plan replaces an earlier one, whose files are now in {}. Delete them "
+                      "when you no longer need its data.",
+                      earlier.string()));
+    }
     const auto written = write_scripts(*planned, order, std::chrono::steady_clock::now() - began);
     if (written) return planned;
     planned = written.error();
   }
-  remove_unfinished_plan(directory);
+  remove_unfinished_plan(directory, earlier);
   if (!existed) fs::remove(directory, failure);
   return planned;
 }

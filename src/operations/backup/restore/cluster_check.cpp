@@ -25,6 +25,7 @@ bool is_about_certificate(const Error& error) {
 void RestoreVerdict::add(const RestoreVerdict& step) {
   if (!step.text.empty()) text += " " + step.text;
   if (step.outcome != Outcome::kPassed) outcome = step.outcome;
+  has_equal_hashes = has_equal_hashes || step.has_equal_hashes;
 }
 
 std::optional<RestoreVerdict> judge_identity(const ExpectedCluster& expected, const KeyCount& now) {

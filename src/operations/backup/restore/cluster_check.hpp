@@ -27,7 +27,8 @@ struct RestoreVerdict {
   enum class Outcome : std::uint8_t { kPassed, kFailed, kUnknown };
 
   Outcome outcome = Outcome::kPassed;
-  std::string text{};  ///< whole sentences
+  std::string text{};             ///< whole sentences
+  bool has_equal_hashes = false;  ///< they were compared on all members
 
   bool has_failed() const { return outcome == Outcome::kFailed; }
   /// Appends a later step. A step that has passed does not change the outcome.

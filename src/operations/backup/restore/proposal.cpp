@@ -129,6 +129,8 @@ std::string describe_loss(const std::string& cluster, const RestoreSource& sourc
   if (current.revision > record.revision)
     text += fmt::format(": the backup has revision {}, and the cluster had reached {}",
                         record.revision, current.revision);
+  else if (record.taken_at != WallTime())
+    text += fmt::format(": the backup has revision {}", record.revision);
   return text + ".";
 }
 
@@ -183,6 +185,7 @@ std::vector<std::string> restore_notes(const RestoreSource& source, const Curren
         "set ETCD_SERVICE and replace /var/lib/etcd-restores in the commands with a directory of "
         "its own.");
   notes.insert(notes.end(), plan.notes.begin(), plan.notes.end());
+  if (!plan.clients.empty()) notes.push_back("After the restore: " + plan.clients);
   return notes;
 }
 

@@ -42,7 +42,7 @@ TEST(RestoreProposal, SaysWhatIsLost) {
     std::string text;
   } table[] = {
       {true, test::kNow, 12, "surviving member m1. Only changes after revision 9,"},
-      {false, test::kNow, 9, "All changes after noon will be lost."},
+      {false, test::kNow, 9, "All changes after noon will be lost: the backup has revision 9."},
       {false, {}, 0, "All changes after revision 9 will be lost."},
       {false, test::kNow, 12, "lost: the backup has revision 9, and the cluster had reached 12."},
   };

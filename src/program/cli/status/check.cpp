@@ -349,7 +349,13 @@ Result<Exit> check_clusters(const app::Settings& settings, const CheckOptions& o
   checked.scope.spawn("check", check_all(checked, settings, options.timeout, start));
   loop.run();
   std::vector<const CheckResult*> results;
-  for (const auto& cluster : checked.clusters) results.push_back(&cluster.result);
+  for (auto& cluster : checked.clusters) {
+    if (request.restore != nullptr && request.restore->has_equal_hashes) {
+      std::erase_if(cluster.result.unchecked,
+                    [](const app::UncheckedRule& rule) { return rule.gap == app::Gap::kData; });
+    }
+    results.push_back(&cluster.result);
+  }
   if (!request.down.empty())
     return options.with_unchecked_limits(
         print_outlooks(checked_views(results), request.down, options.output));

@@ -51,6 +51,7 @@ struct RestoreResult {
   Exit exit = Exit::kOk;
   std::string text{};  ///< a sentence
   bool refuses_login = false;
+  bool has_equal_hashes = false;
 };
 /// `check restore`: waits until all voters answer, and compares the cluster with `expected`.
 RestoreResult check_restore(const app::ClusterSettings& cluster, const RestoredState& expected,

@@ -82,7 +82,8 @@ Task<Result<RestoreVerdict>> compare_hashes(etcd::MemberConnections& connections
     if (auto verdict = backup::judge_member_hash(member, reply->hash(), hash))
       co_return *std::move(verdict);
   }
-  co_return RestoreVerdict{.text = "Every member's hash matches the backup."};
+  co_return RestoreVerdict{.text = "Every member's hash matches the backup.",
+                           .has_equal_hashes = true};
 }
 
 // etcd checks the quota for both branches of a transaction, so this one writes nothing.
@@ -199,7 +200,7 @@ RestoreResult check_restore(const app::ClusterSettings& cluster, const RestoredS
     if (v2 == membership::V2Store::kEmpty || v2 == membership::V2Store::kHasData)
       verdict.add(backup::v2_not_restored());
   }
-  return {exit_code_of(verdict), verdict.text, refuses_login};
+  return {exit_code_of(verdict), verdict.text, refuses_login, verdict.has_equal_hashes};
 }
 
 }  // namespace etcdmon::cli

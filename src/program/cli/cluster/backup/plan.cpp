@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "backup/jobs/plan_restore.hpp"
+#include "backup/restore/plan_directory.hpp"
 #include "backup/restore_plan_text.hpp"
 #include "base/printable_text.hpp"
 #include "base/time_text.hpp"
@@ -46,8 +47,7 @@ std::string plan_time(WallTime time) {
 // --scripts refuses a directory that is in use.
 std::string unused_directory(const std::string& name) {
   auto path = name;
-  std::error_code failure;
-  for (int number = 2; fs::exists(path, failure); ++number)
+  for (int number = 2; !backup::takes_new_plan(backup::read_plan_progress(path)); ++number)
     path = fmt::format("{}-{}", name, number);
   return path;
 }

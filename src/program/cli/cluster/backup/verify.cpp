@@ -70,13 +70,28 @@ void print_verification(const std::string& cluster, const backup::VerifiedBackup
     fmt::print("  For a test restore, set AGE_KEY_FILE to the file with the secret key.\n");
 }
 
+// The last backup with data that the cluster has lost since, and not got back. Null: there is none.
+const BackupRecord* last_before_loss(const backup::BackupsPage& page) {
+  for (const auto& loss : backup::find_losses(page.backups)) {
+    const auto& before = *std::ranges::find(page.backups, loss.backup, &BackupRecord::name);
+    if (loss.is_lasting && backup::lacks_data_of(page.backups.front(), before)) return &before;
+  }
+  return nullptr;
+}
+
 // A verification does not copy data or restart members, so its time is not an RTO.
 std::string objectives_text(const backup::BackupsPage& page, WallTime now) {
   const auto point = backup::recovery_point(page, now);
   if (!point) return "no backup has been verified yet: run `etcd-monitor backup verify`";
   const auto time = backup::summarize(page.backups, {}).restore_time;
-  auto text =
-      fmt::format("a restore would lose the last {} of changes (RPO)", human_duration(*point));
+  std::string text = "a restore";
+  if (const auto* const before = last_before_loss(page)) {
+    text = fmt::format(
+        "the newest backup lacks data that the cluster had before: {} restores it up to revision "
+        "{}\n  a restore of the present data",
+        before->name, last_revision_from(*before, page.changes));
+  }
+  text += fmt::format(" would lose the last {} of changes (RPO)", human_duration(*point));
   if (time) {
     text += fmt::format("; a test restore of one member took {}, excluding copying and restarts",
                         human_duration(*time));
@@ -127,7 +142,8 @@ void print_backups(const backup::BackupsPage& page, WallTime now) {
   for (const auto& need : restore_needs(page.backups.front()))
     fmt::print("\nNot in these backups: {}\n", need);
   for (const auto& loss : backup::find_losses(page.backups))
-    fmt::print("\n{} is exempt from retention: after it, {}.\n", loss.backup, loss.what);
+    fmt::print("\n{} is exempt from retention: after it, {}.\n", loss.backup,
+               loss.is_lasting ? "the cluster lost data or was restored" : loss.what);
 }
 
 void print_watched(const std::string& cluster, const backup::WatchedBackups& watched,
