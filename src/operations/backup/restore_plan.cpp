@@ -215,8 +215,8 @@ void require_access(const BackupRecord& backup, const CheckAccess& access,
   // The monitor has used the settings of its file, even if they rely on the system's authorities.
   const bool is_untried =
       secure != urls.end() && access.config_flags.empty() && !access.is_tls_proven;
-  facts.lacks_certificate = is_untried && tls.cert_file.empty();
-  facts.lacks_tls = secure == urls.end() && access.config_flags.empty();
+  facts.check_lacks.certificate = is_untried && tls.cert_file.empty();
+  facts.check_lacks.tls = secure == urls.end() && access.config_flags.empty();
   std::vector<std::string> missing;
   if (is_untried && tls.ca_file.empty() && !tls.insecure_skip_verify) {
     missing.push_back(printable_line(
@@ -377,7 +377,7 @@ Result<void> use_test_hosts(const BackupRecord& backup, const RestorePlanOptions
     access.tls = {};
   facts.check_flags = check_flags(access, urls);
   require_access(backup, access, urls, facts, plan);
-  facts.lacks_tls = false;
+  facts.check_lacks.tls = false;
   facts.is_data_dir_set = false;
   facts.spares_old_hosts = plan.spares_old_hosts = true;
   if (!access.config_flags.empty()) facts.new_endpoints = fmt::format("{}", fmt::join(urls, ","));

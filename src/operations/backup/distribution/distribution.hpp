@@ -13,6 +13,12 @@
 
 namespace etcdmon::backup {
 
+/// What `etcd-monitor check` may need to reach the new cluster, and was not given.
+struct CheckLacks {
+  bool tls = false;          ///< it has plain URLs that no configuration has proven
+  bool certificate = false;  ///< it uses TLS, but has no client certificate
+};
+
 /// What the commands of a plan contain.
 struct PlanFacts {
   std::vector<model::MemberEntry> voters{};  ///< not empty; each has a name and a peer URL
@@ -43,9 +49,8 @@ struct PlanFacts {
   std::int64_t last_revision = 0;  ///< the highest one that the cluster is known to have had
   std::string token{};             ///< of the new cluster
   std::string check_flags{};       ///< how `etcd-monitor check` reaches it; begins with a space
-  bool lacks_tls = false;          ///< that check has plain URLs that no configuration has proven
-  bool lacks_certificate = false;  ///< that check uses TLS, but has no client certificate
-  std::string new_endpoints{};     ///< of the new cluster; empty: the configured ones
+  CheckLacks check_lacks{};
+  std::string new_endpoints{};  ///< of the new cluster; empty: the configured ones
   const distribution::Distribution* run_by = &distribution::unknown();
 };
 

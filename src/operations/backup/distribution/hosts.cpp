@@ -17,7 +17,9 @@ std::string_view require_usable_check(const PlanFacts& facts) {
       R"sh([ -z "$(flag trusted-ca-file)" ] || refuse 'etcd requires a client certificate, so )sh"
       "the check of the restored cluster needs one. Run restore-plan again with --cert and "
       "--key.'\n";
-  return facts.lacks_tls ? kTls : facts.lacks_certificate ? kCertificate : std::string_view();
+  return facts.check_lacks.tls           ? kTls
+         : facts.check_lacks.certificate ? kCertificate
+                                         : std::string_view();
 }
 
 // See inspect/test_host.sh.

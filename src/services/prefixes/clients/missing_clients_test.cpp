@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/testing/patterns.hpp"
+
 namespace etcdmon::prefixes {
 namespace {
 
@@ -123,7 +125,7 @@ TEST(MissingClients, AreNamedUntilTheyAreBackOrAnHourHasPassed) {
   for (const auto& row : table) {
     ClusterWithClients cluster;
     row.play(cluster);
-    EXPECT_THAT(cluster.said, testing::MatchesRegex(row.said)) << row.name;
+    EXPECT_THAT(cluster.said, matches_pattern(row.said)) << row.name;
   }
 }
 
