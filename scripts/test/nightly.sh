@@ -1,5 +1,7 @@
 #!/usr/bin/env bash
-# nightly.sh [PART...] | --list: runs what is too slow for every change; without a PART, all parts in turn.
+# nightly.sh [PART|GROUP...] | --list: runs what is too slow for every change; without an argument, all parts in turn.
+#   The groups: `release` before each release, `changed` when a part's platform or package has changed, and `request`.
+#   A group continues after an interruption: it skips the parts that have passed on the same sources, which build/nightly records.
 #   On a bare Debian 12 with two cores, a part installs and builds what it needs, and runs, in less than an hour (`windows` and `arm64`: two). It needs root.
 #   A part stops at its first failed command. The other parts still run, and a table at the end shows the results.
 #   These variables shorten a run; the values are the defaults:
@@ -11,45 +13,45 @@ cd "$(dirname "$0")/../.."
 # .github/workflows/nightly.yml runs each part as a job.
 parts() {
   cat <<'TABLE'
-newcomer      `make demo` and `make test` from a fresh copy, as an ordinary user without a network
-coverage      the g++ build, and line coverage of more than 80 %
-tsan          unit, week and integration tests with ThreadSanitizer
-asan          the same and the tests of `ctl`, with AddressSanitizer and UndefinedBehaviorSanitizer
-long          the tests with the label `nightly`
-downgrade     earlier releases read what today's program has stored
-repairs       every repair of real clusters, on etcd 3.4 to 3.7
-faults        repairs during random faults
-calibration   the twenty metrics against independent measurements, on etcd 3.4 to 3.7
-explain       the diagnosis of real incidents
-score         how often the messages, `status`, incidents and `explain` name the true cause of random faults
-careless      an operator pastes every printed command after random accidents, and nothing is lost
-on-call       the notifications of a week on real clusters, and of an upgrade during incidents
-undelete      `ctl undelete` of a namespace, a definition and a Helm release on real Kubernetes
-deletions     a deleted namespace is saved on real Kubernetes, churn is not reported, and a write loop is named
-hosts         restores, rollbacks, members that do not start and the recipes, on real systemd, Docker and Kubernetes
-simulation    the simulations, with many more seeds
-etcd-3.6      the tests that use real etcd, on 3.6
-etcd-3.7      the same on 3.7
-dashboards    all tests of the dashboard in a browser, and the Grafana dashboards on a real Prometheus
-helm          the Helm chart for every distribution
-packages      the Debian packages in a fresh system
-guest         the package, its unit and the recipe for a host, in a virtual machine
-clone         `make install` and FetchContent from a fresh clone
-image         the container images
-static        the static program in an empty root and in an old Debian, and its CPU
-arm64         the archives for arm64, and both of its programs in an emulator
-windows       the program for Windows and its unit tests under Wine
-macos         the program for macOS links, and needs only the system's libraries
-portable      the unit tests and main jobs with libc++, and without the system calls that macOS lacks
-conda         `make test` with the newest compiler and libraries of conda-forge
-headers       the lints, and each header compiled alone
-tidy          clang-tidy on all sources
-fuzz-1        the first half of the fuzzers
-fuzz-2        the second half
-perf-monitor  measurements of detection and alerting
-perf-scale    measurements with many members
-perf-clients  measurements of `ctl` and the benchmark
-perf-control  no alerts from a healthy cluster under load
+newcomer      release  `make demo` and `make test` from a fresh copy, as an ordinary user without a network
+coverage      release  the g++ build, and line coverage of more than 80 %
+tsan          release  unit, week and integration tests with ThreadSanitizer
+long          release  the tests with the label `nightly`
+downgrade     release  earlier releases read what today's program has stored
+repairs       release  every repair of real clusters, on etcd 3.4 to 3.7
+careless      release  an operator pastes every printed command after random accidents, and nothing is lost
+undelete      release  `ctl undelete` of a namespace, a definition and a Helm release on real Kubernetes
+hosts         release  restores, rollbacks, members that do not start and the recipes, on real systemd, Docker and Kubernetes
+simulation    release  the simulations, with many more seeds
+etcd-3.7      release  the same on 3.7
+dashboards    release  all tests of the dashboard in a browser, and the Grafana dashboards on a real Prometheus
+helm          release  the Helm chart for every distribution
+packages      release  the Debian packages in a fresh system
+guest         changed  the package, its unit and the recipe for a host, in a virtual machine
+clone         changed  `make install` and FetchContent from a fresh clone
+image         changed  the container images
+static        changed  the static program in an empty root and in an old Debian, and its CPU
+arm64         changed  the archives for arm64, and both of its programs in an emulator
+windows       changed  the program for Windows and its unit tests under Wine
+macos         changed  the program for macOS links, and needs only the system's libraries
+portable      changed  the unit tests and main jobs with libc++, and without the system calls that macOS lacks
+conda         changed  `make test` with the newest compiler and libraries of conda-forge
+asan          request  the same and the tests of `ctl`, with AddressSanitizer and UndefinedBehaviorSanitizer
+faults        request  repairs during random faults
+calibration   request  the twenty metrics against independent measurements, on etcd 3.4 to 3.7
+explain       request  the diagnosis of real incidents
+score         request  how often the messages, `status`, incidents and `explain` name the true cause of random faults
+on-call       request  the notifications of a week on real clusters, and of an upgrade during incidents
+deletions     request  a deleted namespace is saved on real Kubernetes, churn is not reported, and a write loop is named
+etcd-3.6      request  the tests that use real etcd, on 3.6
+headers       request  the lints, and each header compiled alone
+tidy          request  clang-tidy on all sources
+fuzz-1        request  the first half of the fuzzers
+fuzz-2        request  the second half
+perf-monitor  request  measurements of detection and alerting
+perf-scale    request  measurements with many members
+perf-clients  request  measurements of `ctl` and the benchmark
+perf-control  request  no alerts from a healthy cluster under load
 TABLE
 }
 
@@ -274,8 +276,8 @@ run_part() {
       ;;
     fuzz-*) fuzz_half "${1#fuzz-}" ;;
     perf-monitor) measure detection alerting rules scraping parse status_api ;;
-    perf-scale) measure fleet largest overload dashboards growth history ;;
-    perf-clients) measure calls ctl emergency read_pace files bench bench_tls check_perf honesty ;;
+    perf-scale) measure prometheus fleet largest overload dashboards growth history ;;
+    perf-clients) measure calls ctl revisions emergency read_pace files bench bench_tls check_perf honesty ;;
     perf-control) CONTROL_MINUTES=${CONTROL_MINUTES:-45} measure control ;;
   esac
 }
@@ -283,16 +285,37 @@ run_part() {
 mapfile -t known < <(parts | cut -d ' ' -f 1)
 case ${1:-} in
   --list) parts; exit 0 ;;
-  -*) sed -n '2,7s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
+  -*) sed -n '2,9s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
 esac
 [ $# -gt 0 ] || set -- "${known[@]}"
-for part; do
-  printf '%s\n' "${known[@]}" | grep -qxF -- "$part" || { echo "nightly: unknown part \"$part\": --list shows the parts" >&2; exit 2; }
+chosen=()
+declare -A is_of_group
+for word; do
+  mapfile -t group < <(parts | awk -v name="$word" '$2 == name { print $1 }')
+  for part in "${group[@]}"; do is_of_group[$part]=yes; done
+  if [ ${#group[@]} -eq 0 ]; then
+    printf '%s\n' "${known[@]}" | grep -qxF -- "$word" || { echo "nightly: unknown part \"$word\": --list shows the parts" >&2; exit 2; }
+    group=("$word")
+  fi
+  chosen+=("${group[@]}")
 done
 
+# The commit, and a checksum of what is not committed. Empty without git: nothing is skipped then.
+sources=$(git rev-parse --short HEAD 2>/dev/null) || true
+if [ -n "$sources" ] && [ -n "$(git status --porcelain)" ]; then
+  sources+=+$({ git diff HEAD; git ls-files -z --others --exclude-standard | xargs -0r sha256sum; } | sha256sum | cut -c -8)
+fi
+mkdir -p build/nightly
+
 results=() status=0
-for part; do
+for part in "${chosen[@]}"; do
+  record=build/nightly/$part
+  if [ -n "${is_of_group[$part]:-}" ] && [ -n "$sources" ] && grep -qs " ok .* $sources\$" "$record"; then
+    results+=("$(cat "$record")")
+    continue
+  fi
   printf '\n== %s\n' "$part"
+  rm -f "$record"
   began=$SECONDS result=ok
   # In a condition, bash would ignore `set -e` in the subshell too.
   set +e
@@ -300,7 +323,7 @@ for part; do
   code=$?
   set -e
   [ $code -eq 0 ] || result=FAILED status=1
-  results+=("$(printf '%-13s %-6s %5d s' "$part" "$result" $((SECONDS - began)))")
+  results+=("$(printf '%-13s %-6s %5d s  %s\n' "$part" "$result" $((SECONDS - began)) "$sources" | tee "$record")")
 done
 printf '\nnightly:\n'
 printf '  %s\n' "${results[@]}"
