@@ -9,8 +9,8 @@ import argparse
 import sys
 import time
 
-from driver import (alerting, bench, burst, calls, change_log, check_perf, control, cost_to_etcd, ctl, dashboards, detection, emergency, extraction, files, fleet, growth, history, honesty, key_counts,
-                    largest, looking, overload, parse, past, previous, read_pace, report, rules, sampling, scraping, sizing, static, status_api, worst_hour)
+from driver import (alerting, bench, beside_prometheus, burst, calls, change_log, check_perf, control, cost_to_etcd, ctl, dashboards, detection, emergency, extraction, files, fleet, growth, history, honesty, key_counts,
+                    largest, looking, overload, parse, past, previous, read_pace, report, revisions, rules, sampling, scraping, sizing, static, status_api, worst_hour)
 from harness import Missing
 
 NUMBERS = {
@@ -19,6 +19,7 @@ NUMBERS = {
     "control": (control.measure, "alerts while nothing is wrong, under load; CONTROL_MINUTES=60 for an hour"),
     "rules": (rules.measure, "CPU of rules: the engines, and all of it against Prometheus with rules"),
     "sizing": (sizing.measure, "memory, CPU and disk for 3 to 5,000 members"),
+    "prometheus": (beside_prometheus.measure, "CPU and memory for 3 and 1,000 members, beside Prometheus; CPU for 5,000"),
     "fleet": (fleet.measure, "CPU and memory of watching a thousand simulated members; the API meanwhile"),
     "previous": (previous.measure, "the same beside the release in ETCDMON_RELEASED_PROGRAM"),
     "idle": (previous.measure_idle, "CPU for one idle cluster, beside that release and Prometheus"),
@@ -39,6 +40,7 @@ NUMBERS = {
     "ctl": (ctl.measure, "`ctl` against etcdctl: one key, a million keys, a snapshot"),
     "emergency": (emergency.measure, "`undelete`, `du`, `diff`, `member list`, `check`, `backup fetch`, and `snapshot status` and `restore`, against what they should cost"),
     "looking": (looking.measure, "how long a client's writes wait during each command that only reads"),
+    "revisions": (revisions.measure, "`ctl deletions` and `history` in 300,000 revisions, against `etcdctl watch --rev`"),
     "read_pace": (read_pace.measure, "the p99 of a loaded cluster while `ctl du` reads at its own pace, against a fixed rate"),
     "files": (files.measure, "`ctl get --file` and `du --file` on 2 GB and a tenth of it, against etcdutl"),
     "change_log": (change_log.measure, "what the capture of changes costs a follower at 1,000 writes a second, and the monitor's host"),
