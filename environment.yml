@@ -25,6 +25,7 @@ dependencies:
   - libhiredis
   - libnghttp2
   - libpq
+  - libdeflate
   - libprotobuf
   - libsqlite
   - ncurses

@@ -33,6 +33,7 @@ if(NOT ETCDMON_CLIENT_ONLY)
   # Not as a target: its flags say _FILE_OFFSET_BITS, and no precompiled header would fit.
   pkg_check_modules(HIREDIS REQUIRED hiredis)
   find_package(ZLIB REQUIRED)
+  pkg_check_modules(LIBDEFLATE REQUIRED IMPORTED_TARGET libdeflate)
   find_package(SQLite3 3.40 REQUIRED)
   if(NOT TARGET SQLite3::SQLite3)
     add_library(SQLite3::SQLite3 ALIAS SQLite::SQLite3) # its name in older versions of CMake

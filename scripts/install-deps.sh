@@ -31,6 +31,7 @@ build  libssl-dev                                     TLS
 build  libcurl4-openssl-dev                           HTTP requests that go out, and SMTP
 build  zlib1g-dev                                     gzip: answers of the API, and snapshots
 build  libarchive-dev                                 snapshots in zip, tar, zstd and xz; zstd backups
+build  libdeflate-dev                                 reads the change log
 build  libsnappy-dev                                  compression of what is pushed to Prometheus
 build  libsqlite3-dev                                 alert state and outbox on disk
 build  libhiredis-dev                                 encoding of Redis commands and replies

@@ -12,6 +12,7 @@ libcxx         -         program  portable
 headers        -         program  windows,macos
 openssl        bookworm  program  windows,macos
 zlib           bookworm  program  windows,macos
+libdeflate     trixie    program  windows,macos
 nghttp2        bookworm  program  windows,macos
 fmtlib         bookworm  program  windows,macos,portable
 protobuf       bookworm  program  windows,macos,portable
@@ -119,6 +120,10 @@ recipe_zlib() {
   sed -i 's/ || defined(TARGET_OS_MAC)//' zutil.h # it means Mac OS 9
   CHOST=$(uname -m)-linux-gnu CC=$cc CFLAGS=$optimize AR=llvm-ar-19 RANLIB=llvm-ranlib-19 ./configure --static --prefix="$root"
   make install
+}
+
+recipe_libdeflate() {
+  cmake_install -DLIBDEFLATE_BUILD_{SHARED_LIB,GZIP}=OFF
 }
 
 recipe_nghttp2() {

@@ -30,7 +30,7 @@ PLATFORMS = {"posix", "linux", "macos", "windows", "portable", "static"}
 # Every other header that ends in .h belongs to the system.
 LIBRARY = re.compile(
     r"^(absl|curl|editline|fmt|gmock|google|gtest|hiredis|nghttp2|openssl|postgresql|re2|yaml-cpp)/"
-    r"|^(archive|archive_entry|curses|libpq-fe|rapidcheck|snappy|sqlite3|zlib)\.h$|\.pb\.h$"
+    r"|^(archive|archive_entry|curses|libdeflate|libpq-fe|rapidcheck|snappy|sqlite3|zlib)\.h$|\.pb\.h$"
 )
 SYSTEM = re.compile(r"\.h$|^csignal$|^boost/(winapi|asio/(posix|windows))/")
 PLATFORM_CONDITION = re.compile(r"^\s*#\s*(el)?if.*\b(_*(WIN\d|MINGW|MSC_|APPLE|MACH_|linux|unix|GLIBC|LIBCPP)|BOOST_\w*(WINDOWS|OS_))")

@@ -138,24 +138,6 @@ Error full_segment(std::string_view what) {
           Cause::kLocal};
 }
 
-// Appends to `content` until it has `size` bytes. Memory is touched only as content arrives.
-void fill_content(Inflater& inflater, std::string_view& input, std::string& content,
-                  std::size_t size) {
-  for (bool has_more = true; has_more && content.size() < size;) {
-    const auto before = content.size();
-    content.resize(std::min(size, before + 4 * kSegmentChunk));
-    const auto filled = before + inflater.read(input, std::span(content).subspan(before));
-    has_more = filled == content.size();
-    content.resize(filled);
-  }
-}
-
-Error damaged_gzip(const Inflater& inflater) {
-  if (inflater.has_ended()) return damaged_segment("it has trailing data");
-  return damaged_segment(inflater.damage().empty() ? "it is truncated"
-                                                   : fmt::format("gzip: {}", inflater.damage()));
-}
-
 // Returns the size of the magic line and the version.
 Result<std::size_t> check_segment_version(std::string_view content) {
   if (!content.starts_with(kSegmentMagic)) return damaged_segment("not a segment of a change log");
@@ -175,22 +157,24 @@ Result<std::string> inflate_segment(std::string_view file, std::size_t limit) {
                                        format_bytes(Bytes{limit})));
   };
   if (file.size() > 2 * kMaxSegmentBytes) return too_large();
+  // The beginning tells a newer format and another kind of file from a damaged segment.
   Inflater inflater;
   auto input = file;
-  std::string content;
-  constexpr auto kBeginning = kSegmentMagic.size() + 10;
-  fill_content(inflater, input, content, kBeginning);
-  if (!inflater.damage().empty() || (content.size() < kBeginning && !inflater.has_ended()))
-    return damaged_gzip(inflater);
-  if (const auto known = check_segment_version(content); !known) return known.error();
+  std::array<char, kSegmentMagic.size() + 10> beginning{};
+  const auto filled = inflater.read(input, beginning);
+  if (!inflater.damage().empty())
+    return damaged_segment(fmt::format("gzip: {}", inflater.damage()));
+  if (filled < beginning.size() && !inflater.has_ended()) return damaged_segment("it is truncated");
+  if (const auto known = check_segment_version({beginning.data(), filled}); !known)
+    return known.error();
   // A gzip file ends with the size of its content. That is not trusted, but nothing more is read.
   std::uint32_t size = 0;
   std::memcpy(&size, file.data() + file.size() - sizeof(size), sizeof(size));
   if (size > limit) return too_large();
-  content.reserve(size + std::size_t{1});
-  fill_content(inflater, input, content, size + std::size_t{1});
-  if (!inflater.has_ended() || !input.empty()) return damaged_gzip(inflater);
-  return content;
+  auto content = inflate_at_once(file, size);
+  if (!content) return damaged_segment("it is truncated, or its compressed data has changed");
+  if (!file.empty()) return damaged_segment("it has trailing data");
+  return *std::move(content);
 }
 
 }  // namespace

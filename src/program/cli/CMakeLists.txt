@@ -17,7 +17,7 @@ etcdmon_module(cli COLD
 
 add_executable(etcd-monitor main.cpp)
 target_link_libraries(etcd-monitor PRIVATE etcdmon_cli)
-etcdmon_contains(etcd-monitor yaml-cpp re2 protobuf-lite snappy sqlite3 hiredis z edit bsd md ncursesw tinfo
+etcdmon_contains(etcd-monitor yaml-cpp re2 protobuf-lite snappy sqlite3 hiredis z deflate edit bsd md ncursesw tinfo
                  absl_time absl_civil_time absl_time_zone absl_strings absl_strings_internal absl_int128
                  absl_throw_delegate absl_raw_logging_internal absl_log_severity absl_base absl_spinlock_wait)
 install(TARGETS etcd-monitor RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR} COMPONENT program)

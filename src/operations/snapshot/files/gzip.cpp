@@ -5,6 +5,8 @@
 #include <limits>
 #include <new>
 
+#include <libdeflate.h>
+
 // Makes zlib's input pointers const. NOLINTNEXTLINE(readability-identifier-naming): zlib's name
 #define ZLIB_CONST
 #include <zlib.h>
@@ -102,6 +104,19 @@ std::size_t Inflater::read(std::string_view& input, std::span<char> output) {
 void Inflater::begin_next_member() {
   inflateReset(stream_.get());
   has_ended_ = false;
+}
+
+std::optional<std::string> inflate_at_once(std::string_view& input, std::size_t size) {
+  const std::unique_ptr<libdeflate_decompressor, decltype(&libdeflate_free_decompressor)> reader(
+      libdeflate_alloc_decompressor(), &libdeflate_free_decompressor);
+  if (!reader) throw std::bad_alloc();
+  std::string content(size, '\0');
+  std::size_t used = 0;
+  if (libdeflate_gzip_decompress_ex(reader.get(), input.data(), input.size(), content.data(), size,
+                                    &used, nullptr) != LIBDEFLATE_SUCCESS)
+    return std::nullopt;
+  input.remove_prefix(used);
+  return content;
 }
 
 std::string gunzip(std::string_view data) {

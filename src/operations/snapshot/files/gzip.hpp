@@ -1,9 +1,11 @@
-// snapshot/files/gzip.hpp: compresses and decompresses gzip. No other code calls zlib.
+// snapshot/files/gzip.hpp: compresses and decompresses gzip. No other code calls zlib or
+// libdeflate.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -62,6 +64,13 @@ class Inflater {
   bool has_ended_ = false;
   std::string_view damage_;
 };
+
+/// Reads one member of a gzip file that is in memory, three times as fast as an Inflater, and
+/// checks its CRC. Removes it from `input`. nullopt: it is damaged, or its content is not of this
+/// size.
+///
+/// Errors: throws std::bad_alloc.
+std::optional<std::string> inflate_at_once(std::string_view& input, std::size_t size);
 
 /// The content of gzip data that this program has made.
 std::string gunzip(std::string_view data);
