@@ -75,7 +75,8 @@ class LostData(MonitorCase):
         [line] = re.findall(r"etcd-monitor (incident accept-loss .*)", self.command("check", f"--config={self.config}").stdout)
         accepted = self.command(*shlex.split(line), "--yes")
         self.assertEqual(accepted.returncode, 0, accepted)
-        self.assertNotIn("Do not start", self.command("check", f"--config={self.config}").stdout)
+        # `check` also reads the saved alert, which the monitor resolves with its next evaluation.
+        self.wait("the end of the protection", lambda: "Do not start" not in self.command("check", f"--config={self.config}").stdout)
 
     def test_the_loss_comes_first_until_it_is_accepted(self) -> None:
         self.start_cluster(members=3)

@@ -90,7 +90,7 @@ TEST_P(NextStep, EmptiesAFullDatabase) {
   const auto endpoint = "--endpoints=" + cluster.endpoint(0);
   const auto next = check({endpoint})["next"];
   ASSERT_EQ(next["rule"], "AlarmNospace") << next;
-  const auto done = paste(next["command"]);
+  const auto done = paste(next["command"].get<std::string>() + " --yes");
   EXPECT_EQ(done.status.code, 0) << next["command"] << done.out << done.err;
   EXPECT_TRUE(check({endpoint})["next"].is_null());
   cluster.put("after", "1");
@@ -102,7 +102,9 @@ TEST_P(NextStep, AsksForThePasswordOnce) {
   fill_with_history(cluster);
   const auto next = check({"--endpoints=" + cluster.endpoint(0), "--user=monitor:m"})["next"];
   ASSERT_EQ(next["rule"], "AlarmNospace") << next;
-  const auto done = paste(next["command"], "root-password\n");
+  // The command is in parentheses, with the question for the password.
+  auto command = next["command"].get<std::string>();
+  const auto done = paste(command.insert(command.rfind(')'), " --yes"), "root-password\n");
   EXPECT_EQ(done.status.code, 0) << next["command"] << done.out << done.err;
   cluster.put("after", "1");
 }

@@ -94,8 +94,8 @@ class Secured(DeletionCase):
         self.wait("the deletion after a restart", lambda: self.deletions()[0]["backup"])
         self.assertRegex(self.type("etcd-monitor backup restore-plan --config=config.yaml"), r"taken[\s#]+after[\s#]+a[\s#]+deletion")
         self.wait("the command", lambda: self.alert()["next"]["command"])
-        self.assertIn(" undelete /", self.alert()["next"]["command"])
-        self.type(self.alert()["next"]["command"] + " --yes")
+        listed = self.type(self.alert()["next"]["command"])
+        self.type(re.findall(r"etcd-monitor ctl .*undelete .*", listed)[0] + " --yes")
         self.assertEqual(self.ctl("get", "--prefix", "/shop/"), before)
 
 

@@ -437,6 +437,7 @@ class Scripts(PlanCase):
         self.start_with_backup("--force-new-cluster")
         member = self.members[0]
         (self.folder / "restore").mkdir()
+        (self.folder / "restore/notes").touch()
         plan = member.run(f"cd {self.folder}; etcd-monitor backup restore {self.saved} --config config.yaml --cluster=prod")
         screen = plan.splitlines()[:24]
         self.assertRegex("\n".join(screen), r"(?s)will be lost.*chosen.*1\. Inspect.*8\. Delete")

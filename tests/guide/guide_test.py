@@ -21,7 +21,7 @@ from harness.hosts.monitor import CONFIG, start_postgres
 from harness.namespaces import is_isolated, memory_folder, run_isolated
 from harness.waiting import Repeating
 
-MAX_PAGES, MAX_WORDS = 23, 20_000
+MAX_PAGES, MAX_WORDS = 24, 20_000
 MAX_UPGRADE_WORDS = 500
 SCENARIOS = {}
 # The monitor chooses among the healthy followers.

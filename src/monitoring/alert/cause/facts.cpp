@@ -20,7 +20,8 @@ namespace {
 
 using model::Reach;
 
-constexpr std::chrono::minutes kLongerThanReboot{5};
+// Just less than the wait of the alert, since no later message would name the replacement.
+constexpr std::chrono::seconds kStaysAwayFor{45};
 constexpr std::chrono::hours kGoneLong{1};
 
 // Peer URLs come first: a client URL may be that of a load balancer.
@@ -86,7 +87,7 @@ AdvisedMember member_of(const model::MemberFacts& facts, const model::MemberAsse
         return verdict.check == model::Check::kAlarmNospace && verdict.since < judged.since;
       });
   const auto away = !member.runs && host_silent ? assessment.at.steady - judged.since : Duration();
-  member.stays_away = away >= kLongerThanReboot;
+  member.stays_away = away >= kStaysAwayFor;
   member.may_be_lost = away >= kGoneLong;
   return member;
 }

@@ -41,7 +41,7 @@ struct AdvisedMember {
   /// Why it keeps dropping out, if it does; without the evidence.
   model::Diagnosis flaps_because{};
   bool stopped_while_full = false;  ///< its process has ended since the NOSPACE alarm was raised
-  bool stays_away = false;          ///< its host has not answered for longer than a reboot takes
+  bool stays_away = false;          ///< its host has not answered for about a minute
   bool may_be_lost = false;  ///< its host has not answered for an hour: it may never come back
   /// Why new connections to it fail, if they do.
   Cause new_connection = Cause::kNone;

@@ -112,7 +112,7 @@ Section incidents_section(const Report& report) {
          text(incident.headline.empty() ? incident.title : incident.headline,
               fmt::format("{} · {}", incident.cluster,
                           incident.cause.empty() ? "No cause was diagnosed." : incident.cause)),
-         incident.is_restore ? text("planned")
+         incident.is_restore ? text("restore")
                              : text(std::string(name_of(incident.severity)), {},
                                     is_critical ? Mark::kBad : Mark::kWarning),
          number(time_text(incident.detected)), number(time_text(incident.acknowledged)),

@@ -42,8 +42,7 @@ std::string headline_in_report(const model::Incident& incident,
   // The title of a problem that applications do not notice has its subject and its figures.
   if (!incident.ended_at || incident.effect.level == model::Impact::kNone) return {};
   const auto headline = alert::summary_of(incident, nullptr, nullptr, failing).headline;
-  return fmt::format("{} {}", is_restore(incident) ? "The cluster was restored." : headline.text,
-                     headline.impact);
+  return fmt::format("{} {}", headline.text, headline.impact);
 }
 
 }  // namespace

@@ -185,7 +185,6 @@ std::vector<std::string> restore_notes(const RestoreSource& source, const Curren
         "set ETCD_SERVICE and replace /var/lib/etcd-restores in the commands with a directory of "
         "its own.");
   notes.insert(notes.end(), plan.notes.begin(), plan.notes.end());
-  if (!plan.clients.empty()) notes.push_back("After the restore: " + plan.clients);
   return notes;
 }
 

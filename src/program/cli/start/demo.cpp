@@ -112,7 +112,7 @@ void add_demo_benchmark(app::Settings& settings) {
   auto& benchmark = settings.benchmark;
   if (benchmark.interval != std::chrono::milliseconds(0)) return;
   benchmark.interval = std::chrono::hours(24);
-  benchmark.duration = std::chrono::seconds(15);
+  benchmark.duration = std::chrono::seconds(30);
   benchmark.rate = 50;
   alert::RuleSettings rule;
   rule.alert = "WriteRateHigh";

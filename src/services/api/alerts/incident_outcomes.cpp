@@ -72,6 +72,7 @@ Task<> IncidentOutcomes::save_outcome(model::Incident incident) {
     outcome.restore =
         insight::find_planned_restore(incident, page.events, view->observation.membership.members);
   }
+  if (outcome.restore) outcome.ended_by = "The members started with the restored data.";
   sources_.alerts.set_outcome(incident.id, std::move(outcome));
 }
 

@@ -133,8 +133,8 @@ std::string warn_of_live_keys(const AdviceFacts& facts) {
   if (!facts.has_few_old_revisions || !facts.filling.last_writes.empty() ||
       !facts.filling.prefix.empty() || facts.space.has_free_file || !facts.space.promoted.empty())
     return {};
-  return "The database has few old revisions, so live keys may be filling it. In that case, these "
-         "commands free little space: first delete unneeded keys, or raise `--quota-backend-bytes` "
+  return "The database has few old revisions, so live keys may be filling it. In that case, this "
+         "step frees little space: first delete unneeded keys, or raise `--quota-backend-bytes` "
          "on every member. ";
 }
 

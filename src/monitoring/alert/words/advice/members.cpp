@@ -214,8 +214,6 @@ Step start_member(const AdviceCase& about, const AdvisedMember& member) {
                    test_port(client_address(member)));
   }
   const bool is_replaceable = can_be_replaced(about.facts, member);
-  // Whoever was only told to start the member gets another message once its host may be lost.
-  if (is_replaceable) about.set_key({member.stays_away ? "replace" : "start"});
   if (member.may_be_lost && is_replaceable) return replace_member(about, member);
   auto text = fmt::format("Start {}, and do not restart anything else.", name);
   switch (member.cause) {

@@ -49,14 +49,7 @@ TEST(StepKey, OfSlowRequestsIsTheirCause) {
   EXPECT_EQ(key_for(cluster, "HighLatency"), StepKey{"disk s1: "}) << "whatever its words";
   cluster.facts.cause.kind = model::CauseKind::kMemberDown;
   EXPECT_TRUE(key_for(cluster, "HighLatency").is_tentative);
-  EXPECT_EQ(key_for(cluster.down("s2"), "MemberUnreachable"), StepKey{"start"});
-}
-
-TEST(StepKey, ChangesWhenAHostStaysAway) {
-  AdvisedCluster cluster;
-  const auto first = key_for(cluster.down("s2", Cause::kTimeout), "MemberUnreachable");
-  cluster["s2"].stays_away = true;
-  EXPECT_FALSE(key_for(cluster, "MemberUnreachable").agrees_with(first.text));
+  EXPECT_EQ(key_for(cluster.down("s2"), "MemberUnreachable"), StepKey{});
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "alert/cause/observations.hpp"
 #include "alert/problem/cause_problem.hpp"
 #include "alert/rules/explains.hpp"
+#include "alert/rules/reported.hpp"
 #include "alert/words/advice/advice.hpp"
 
 namespace etcdmon::alert {
@@ -120,6 +121,10 @@ std::optional<Lead> choose_lead(const ClusterView& view, const RankedView& ranke
 
 void explain_lead(const ClusterView& view, const RankedView& ranked, Lead& lead) {
   if (lead.runbook.empty()) lead.runbook = runbook_of(lead.rule);
+  // The loss is that of the cluster before the restore, so its step would be a second restore.
+  if (lead.rule == kDataLost && view.observation.membership.restored_as)
+    lead.advice = {.text =
+                       "Wait a few seconds: the monitor has not checked the restored data yet."};
   // Planned work needs no explanation.
   if (view.maintenance && !ranked.named) return;
   lead.cause = as_recorded(measured_cause_of(lead, view, ranked.diagnosis), view, ranked.named);

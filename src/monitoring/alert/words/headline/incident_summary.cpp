@@ -37,6 +37,8 @@ model::IncidentSummary summary_of_ended(const model::Incident& incident, WallTim
   if (was_affected_by(incident, others)) problem.otherwise = OtherEffect::kFailure;
   auto headline = describe_end(problem, until);
   headline.level = incident.effect.level;
+  if (incident.analysis && incident.analysis->is_restore())
+    headline.text = "The cluster was restored.";
   return {.headline = with_expired_leases(std::move(headline), incident.expired_leases),
           .problem_began_at = problem.since,
           .problem_ended_at = until,

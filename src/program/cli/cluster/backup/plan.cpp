@@ -166,6 +166,7 @@ json to_json(const PlannedRestore& planned, const std::string& cluster, const fs
           {"documentation", plan.documentation},
           {"rehearsed", plan.is_rehearsed},
           {"notes", plan.notes},
+          {"clients", text_value(plan.clients)},
           {"later_changes", planned.source.offer},
           {"steps", to_json(plan.steps)},
           {"rollback", to_json(plan.rollback)},
@@ -237,6 +238,14 @@ void print_scripts(const backup::RestorePlan& plan, const fs::path& directory) {
       script(names.rollback));
 }
 
+void print_clients(const backup::RestorePlan& plan) {
+  if (plan.clients.empty()) return;
+  fmt::print(
+      "\nBefore: Stop the applications. Some need more: see \"Applications and a restore\" in the "
+      "guide.\nAfter: {}\n",
+      plan.clients);
+}
+
 Result<Exit> plan_one(const BackupRequest& request, backup::Job& job,
                       const app::ClusterSettings& cluster, json& all) {
   ETCDMON_TRY(const auto order, request.plan.test_hosts.empty()
@@ -253,12 +262,13 @@ Result<Exit> plan_one(const BackupRequest& request, backup::Job& job,
   print_choice(planned);
   if (planned.has_scripts) {
     print_scripts(planned.plan, order.source.directory);
+    print_clients(planned.plan);
     return Exit::kOk;
   }
-  if (backup::check_scriptable(planned.plan)) {
-    print_command_with_scripts(request, cluster.name, planned.plan);
-    fmt::print("\nThe rest of this plan is only needed to run the steps by hand.");
-  }
+  const bool is_scriptable = backup::check_scriptable(planned.plan).has_value();
+  if (is_scriptable) print_command_with_scripts(request, cluster.name, planned.plan);
+  print_clients(planned.plan);
+  if (is_scriptable) fmt::print("\nThe rest of this plan is only needed to run the steps by hand.");
   fmt::print("\n{}", backup::steps_to_paste(planned.plan));
   return Exit::kOk;
 }
