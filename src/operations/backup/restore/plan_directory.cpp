@@ -90,7 +90,7 @@ Result<fs::path> set_earlier_plan_aside(const fs::path& directory, WallTime now)
   if (progress == PlanProgress::kNoPlan) return fs::path();
   auto name = std::string(kEarlierPlan) + to_rfc3339(now);
   std::erase(name, ':');
-  const auto aside = directory / name;
+  auto aside = directory / name;
   std::error_code failure;
   if (!fs::create_directory(aside, failure) && !failure)
     failure = std::make_error_code(std::errc::file_exists);

@@ -94,6 +94,12 @@ struct CheckHealthOptions : CheckOptions {
                      "If it is not given, this machine is read without ssh.",
                      "ssh"},
                     nonempty_text};
+
+  Words main_flags() const override {
+    auto names = CheckOptions::main_flags();
+    std::erase_if(names, [](const auto& name) { return name == "yes" || name == "run-with"; });
+    return names;
+  }
 };
 
 struct CheckRestoreOptions : CheckOptions {
