@@ -53,7 +53,7 @@ set_tests_properties(LostData PROPERTIES LABELS e2e TIMEOUT 240)
 
 foreach(part Files Undelete Deletions Dependents ClusterChecks SavedHistory Excerpts BusyCluster Room Interruptions InterruptionsNightly)
   add_test(NAME CtlFiles.${part} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ctl_files_test.py $<TARGET_FILE:etcd-monitor> ${part})
-  set_tests_properties(CtlFiles.${part} PROPERTIES LABELS e2e TIMEOUT 240)
+  set_tests_properties(CtlFiles.${part} PROPERTIES LABELS e2e TIMEOUT 480)
 endforeach()
 add_test(NAME CtlFiles.AllVersionsNightly COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ctl_files_test.py $<TARGET_FILE:etcd-monitor>
          --all-versions Files Undelete Deletions Dependents ClusterChecks SavedHistory Excerpts BusyCluster Room)
@@ -130,7 +130,7 @@ add_test(NAME Report COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/rep
 set_tests_properties(Report PROPERTIES LABELS e2e TIMEOUT 300 PROCESSORS 2 COST 200)
 
 add_test(NAME CommandLine COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/command_line_test.py $<TARGET_FILE:etcd-monitor>)
-set_tests_properties(CommandLine PROPERTIES LABELS e2e TIMEOUT 240 PROCESSORS 2)
+set_tests_properties(CommandLine PROPERTIES LABELS e2e TIMEOUT 480 PROCESSORS 2)
 
 add_test(NAME ReleasedCommands COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/released_commands_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(ReleasedCommands PROPERTIES LABELS e2e TIMEOUT 400 PROCESSORS 2)

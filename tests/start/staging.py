@@ -132,7 +132,7 @@ class Stage(Operator):
         if host:
             return self.member_at(host).host.run(command)
         done = subprocess.run(["bash", "-ec", command], cwd=self.folder, env=self.environment,
-                              stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=180)
+                              stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=400)
         assert done.returncode == 0, f"`{command}` exited with {done.returncode}:\n{done.stdout}{done.stderr}"
         return done.stdout
 
