@@ -152,6 +152,7 @@ test("the runbook of an alert has the monitor's settings and the member, whose n
   expect(await pasted(page, "check --hosts")).toEqual([
     "check",
     "--hosts",
+    "--fix",
     expect.stringMatching(/^--config=\//),
     "--cluster=prod",
   ]);
