@@ -136,7 +136,8 @@ class Patroni(unittest.TestCase):
             self.start(node)
         self.wait_for_log("The missing clients of prod are back", 180)
         self.assertEqual(len(self.primaries()), 1)
-        self.assertNotIn("not come back", self.type("etcd-monitor status || true"))
+        self.assertRegex(status := self.type("etcd-monitor status || true"), r"^prod: ")
+        self.assertNotIn("not come back", status)
 
     def test_failsafe_mode_keeps_the_primary(self):
         self.start_patroni(failsafe_mode=True)
